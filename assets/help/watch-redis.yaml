@@ -19,7 +19,7 @@ commands:
   - run: marsad redis-monitor --seconds 5 --filter "cart:*"
     en: Samples the commands of all primaries on these keys.
     ar: يأخذ عيّنة من أوامر كل عقد primary على هذه المفاتيح.
-  - run: marsad redis-subscribe "orders:*" --pattern --seconds 60
+  - run: marsad redis-subscribe "orders:*" --seconds 60
     en: Shows the messages of one minute.
     ar: يعرض رسائل دقيقة واحدة.
 trouble:

@@ -18,6 +18,8 @@ export type DifferenceDetails = Pick<Difference, 'what' | 'name' | 'here' | 'oth
 export interface KeptKeys {
   readonly skipsExtra?: boolean;
   readonly skipsValues?: boolean;
+  /** A copy compares one database at a time, and its plan has shown what its patterns match. */
+  readonly allowsIdlePatterns?: boolean;
 }
 
 export interface CompareOptions

@@ -74,7 +74,8 @@ function addWatch(program: Command, watched: Watched, name: string): Command {
         0,
         WATCH_LIMITS.lines,
       ]);
-      const of = watched === 'commands' ? watched : pattern ? 'pattern' : shard ? 'shard' : 'channel';
+      const of =
+        watched === 'commands' ? watched : shard ? 'shard' : pattern || channel.includes('*') ? 'pattern' : 'channel';
       const { profile } = await connectProfile(session);
       const draw = createTerminalRenderer(spokenLanguage());
       session.printer.note(draw.say(watchCost(watched)));

@@ -1,6 +1,6 @@
 // What a comparison found: the verdict, the collections and families that differ, and the two values of one difference side by side.
 
-import { useState } from 'react';
+import { useRef, useState } from 'react';
 import type { ComparedPart, ComparedSystem, Comparison, Difference } from '../../../shared/contract/compare.ts';
 import { exactNamePattern } from '../../../shared/name-patterns.ts';
 import {
@@ -39,6 +39,11 @@ const partKey = (part: Pick<ComparedPart, 'system' | 'where' | 'database'>): str
 export function ComparisonResult({ comparison, onCopy, hasKeyPatterns }: ComparisonResultProps) {
   const [t, say] = [useWords(en), useViewWords()];
   const [chosen, setChosen] = useState(comparison.differences[0]);
+  const values = useRef<HTMLDivElement>(null);
+  const show = (difference: Difference | undefined): void => {
+    setChosen(difference);
+    values.current?.scrollIntoView({ block: 'center' });
+  };
   const parts = comparison.parts.filter((part) => differenceCount(part) > 0);
   const listedOf = (part: Parameters<typeof partKey>[0]) =>
     comparison.differences.filter((each) => partKey(each) === partKey(part));
@@ -58,7 +63,7 @@ export function ComparisonResult({ comparison, onCopy, hasKeyPatterns }: Compari
             {t('copy')}
           </Button>
         )}
-        <Button kind="quiet" isDisabled={listed.length === 0} onPress={() => setChosen(listed[0])}>
+        <Button kind="quiet" isDisabled={listed.length === 0} onPress={() => show(listed[0])}>
           {t('show')}
         </Button>
       </span>
@@ -83,7 +88,7 @@ export function ComparisonResult({ comparison, onCopy, hasKeyPatterns }: Compari
       )}
       {chosen && (
         <Panel title={<Code>{comparedPlace(chosen)}</Code>}>
-          <div className="grid gap-14 items-start grid-cols-[minmax(160px,1fr)_3fr]">
+          <div ref={values} className="grid gap-14 items-start grid-cols-[minmax(160px,1fr)_3fr]">
             <ul className="max-h-420 overflow-auto" aria-label={t('differences')}>
               {listedOf(chosen).map((difference, index) => (
                 <li key={index}>

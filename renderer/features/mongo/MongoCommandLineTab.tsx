@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { create } from 'zustand';
 import type { MongoCommandPage } from '../../../shared/contract/mongo/data.ts';
 import { formatAddress } from '../../../shared/address.ts';
-import { hideMongoPasswords } from '../../../shared/input/passwords.ts';
+import { hideMongoPasswords, splitMongoshLine } from '../../../shared/input/passwords.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { findRunbook } from '../../../shared/runbook-id.ts';
@@ -53,7 +53,8 @@ export function MongoCommandLineTab() {
     shown: hideMongoPasswords(command),
     asChange: (onAnswer) => <ChangeButton change={{ command, database, member }} onAnswer={onAnswer} />,
     answer: call('mongo.ask', { profileId, command, database, member }).then(({ cursorId, page }) => {
-      if (page.selected !== database) select(page.selected);
+      // The address in a pasted call of mongosh counts for that line alone.
+      if (page.selected !== database && splitMongoshLine(command).before === '') select(page.selected);
       return answerOf(cursorId, page);
     }),
   });

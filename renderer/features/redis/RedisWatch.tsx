@@ -38,7 +38,8 @@ export function RedisWatch({ profileId, watched }: { readonly profileId: string;
   const say = useViewWords();
   const isCommands = watched === 'commands';
   const [channel, setChannel] = useState('');
-  const [kind, setKind] = useState<(typeof CHANNEL_KINDS)[number]>('channel');
+  // A pattern with a star also matches the channel of that very name.
+  const [kind = channel.includes('*') ? 'pattern' : 'channel', setKind] = useState<(typeof CHANNEL_KINDS)[number]>();
   const [filter, setFilter] = useState('');
   const [seconds, setSeconds] = useState(isCommands ? 10 : 60);
   const [{ isRunning, state, error }, setWatch] = useState<Watch>({ isRunning: false });

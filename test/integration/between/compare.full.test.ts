@@ -322,3 +322,24 @@ test('writes that reach the other side late are no difference, and one that neve
     ['different 0', 'different row:0'],
   );
 });
+
+test('a long list shows where it differs, a stream its pending entries, and a pattern without keys proves nothing', async () => {
+  for (const [side, space] of spaces.entries()) {
+    await space
+      .of('shown:list')
+      .rpush('shown:list', ...Array.from({ length: 3000 }, (_, n) => (side && n === 1500 ? 'x' : n)));
+    const client = space.of('shown:stream');
+    await client.xadd('shown:stream', '1-0', 'a', 1);
+    await client.xgroup('CREATE', 'shown:stream', 'g', '0');
+    await client.xreadgroup('GROUP', 'g', 'worker', 'STREAMS', 'shown:stream', '>');
+    if (side) await client.xack('shown:stream', 'g', '1-0');
+  }
+  const [list, stream] = (await compare({ keys: 'shown:*' })).differences.toSorted((a, b) =>
+    a.name.localeCompare(b.name),
+  );
+  assert.deepEqual([list.fields, list.other], [['1500'], 'TYPE list\n1500: "x"\n…']);
+  assert.deepEqual(stream.fields, ['PENDING "g" 1-0']);
+  for (const space of spaces) await space.of('same:1').set('same:1', 1);
+  const mistyped = await compare({ keys: 'same:*,smae:*' });
+  assert.deepEqual([mistyped.verdict, mistyped.unread.map(({ where }) => where)], ['unproven', ['smae:*']]);
+});

@@ -239,3 +239,13 @@ test('MongoDB 6.0 and 8.3 are equal where only the servers have added something'
   await own.run(0, 'oldest', 'mongo.copy-from', 'from=newer', 'collections=alike', 'toDatabase=down');
   await own.run(0, 'newer', 'mongo.copy-from', 'from=oldest', 'collections=alike', 'toDatabase=up');
 });
+
+test('the plan names the collection that a copied view would lack', async () => {
+  const db = older.client.db('viewed');
+  await db.collection('users').insertOne({});
+  await db.createCollection('active', { viewOn: 'users', pipeline: [] });
+  const planOf = (names: string) =>
+    desk.ending(0, ['plan', 'mongo.copy-from', 'from=older', `collections=${names}`, '--profile', 'newer']);
+  assert.match(await planOf('viewed.active'), /viewed\.active reads viewed\.users/);
+  assert.doesNotMatch(await planOf('viewed.*'), /reads viewed\.users/);
+});

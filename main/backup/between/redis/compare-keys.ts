@@ -93,14 +93,28 @@ export async function compareKeys(here: Side, other: Side, options: Options): Pr
   const pairs = chosen ? [chosen] : [...new Set(inUse)].map((each): DatabasePair => [each, each]);
   const counts = await Promise.all(readers.map(async ({ redis }) => (await readRestoreTargetLimits(redis)).databases));
   const suspects = new Suspects(options);
+  // A mistyped pattern matches nothing on either side, which proves no equality.
+  const idle = new Map(
+    keyPatternsOf(options.keys)
+      .filter((each) => each !== '*')
+      .map((each) => [each, keysMatching([each])]),
+  );
+  const matches = keysMatching(keyPatternsOf(options.keys));
+  const isChosen = (key: Buffer): boolean => {
+    if (!matches(key)) return false;
+    for (const [pattern, isOfPattern] of idle) if (isOfPattern(key)) idle.delete(pattern);
+    return true;
+  };
   for (const pair of pairs) {
     // A cluster has only database 0, so it lacks every key of the others.
     const sides = readers.map((reader, side) => (pair[side]! < counts[side]! ? reader : null));
     if (!sides[0] && !sides[1]) throw appError('bad_request', 'between.no-database-on-either', { database: pair[0] });
-    await compareDatabase(sides, pair, suspects, options);
+    await compareDatabase(sides, pair, suspects, isChosen, options);
     await compareDefinitions(sides, pair, options);
   }
   await suspects.settleAll();
+  for (const pattern of options.allowsIdlePatterns ? [] : idle.keys())
+    findings.unread(pattern, errorPart('between.pattern-matches-nothing'));
   for (const [side, { profile }] of [here, other].entries())
     if (await readers[side]!.haveSlotsMoved()) findings.unread(profile.name, errorPart('between.slots-moved'));
 }
@@ -109,9 +123,9 @@ async function compareDatabase(
   sides: readonly (KeyReader | null)[],
   databases: DatabasePair,
   suspects: Suspects,
-  { keys: patterns, findings, expiryWithinMs, skipsExtra, skipsValues, signal }: Options,
+  isChosen: (key: Buffer) => boolean,
+  { findings, expiryWithinMs, skipsExtra, skipsValues, signal }: Options,
 ): Promise<void> {
-  const isChosen = keysMatching(keyPatternsOf(patterns));
   const families = new Map<string, Part>();
   const partOf = (key: Buffer): Part =>
     getOrCreateKeyFamily(families, key, MAX_FAMILIES, (name) => findings.part('redis', name, databases[0]));

@@ -15,7 +15,7 @@ import {
   redisKindOfRdbType,
   RedisValue,
 } from '../../redis/values/redis-value.ts';
-import { expiryText, memberText, redisValueText } from '../../redis/values/value-text.ts';
+import { expiryText, memberText, orderedParts, redisValueText } from '../../redis/values/value-text.ts';
 import { MAX_FIELDS_NAMED, type DifferenceDetails } from '../findings.ts';
 import type { StoredKey } from './key-reader.ts';
 
@@ -92,7 +92,7 @@ function jsonOf(value: RedisValue): string | null {
   return peekModuleItems(cursorOn(value), 0, (items) => Buffer.from(items.bytes(), 'latin1').toString());
 }
 
-/** Of a longer hash, set or sorted set only the members that differ are shown. */
+/** Of a longer value only the members that differ are shown. */
 const MAX_MEMBERS_SHOWN = 100;
 
 export function describeKeys(
@@ -102,9 +102,18 @@ export function describeKeys(
   const [a, b] = [here, other].map((key) => (key?.dump ? new RedisValue(key.dump) : null));
   const differing = a && b && a.kind === b.kind ? differentMembers(a.members, b.members) : [];
   const printable = (name: string): string => printableBytes(Buffer.from(name, 'latin1'));
+  const [x, y] = [a, b].map((value) => value && orderedParts(value));
+  const positions =
+    x && y && a!.kind === b!.kind
+      ? [...new Set([...x.keys(), ...y.keys()])].filter((at) => x.get(at) !== y.get(at))
+      : [];
   const contentOf = (value: RedisValue): string => {
-    if (value.kind === 'list' || value.kind === 'stream')
-      return redisValueText(value).replaceAll(/(?<=["}]), (?=["\d])/g, ',\n  ');
+    const parts = value === a ? x : y;
+    if (parts) {
+      const isCut = parts.size > MAX_MEMBERS_SHOWN && positions.length > 0;
+      const shown = isCut ? positions.filter((at) => parts.has(at)) : [...parts.keys()];
+      return [...shown.map((at) => `${at}: ${parts.get(at)}`), ...(isCut ? ['…'] : [])].join('\n');
+    }
     if (!value.memberKind) return jsonOf(value) ?? redisValueText(value);
     const isCut = value.members.size > MAX_MEMBERS_SHOWN && differing.length > 0;
     const names = (isCut ? differing.filter((name) => value.members.has(name)) : [...value.members.keys()]).toSorted();
@@ -121,6 +130,6 @@ export function describeKeys(
       ...(key.expiresAtMs === null ? [] : [`TTL ${expiryText(key.expiresAtMs)}`]),
       key.large ? `${key.large.bytes} B, #${key.large.digest.toString('hex', 0, 8)}` : contentOf(value!),
     ].join('\n');
-  const fields = differing.slice(0, MAX_FIELDS_NAMED).map(printable);
+  const fields = [...differing.slice(0, MAX_FIELDS_NAMED).map(printable), ...positions.slice(0, MAX_FIELDS_NAMED)];
   return { here: textOf(here, a), other: textOf(other, b), fields };
 }

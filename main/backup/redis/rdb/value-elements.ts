@@ -158,6 +158,14 @@ export interface RdbStreamParts {
   readonly entries: StreamEntry[];
   lastId: bigint;
   readonly groups: Map<string, bigint>;
+  pending?: PendingStreamEntry[];
+}
+
+/** The names are in latin1. */
+export interface PendingStreamEntry {
+  readonly group: string;
+  readonly consumer: string;
+  readonly id: bigint;
 }
 
 /**
@@ -211,7 +219,15 @@ export function* readRdbStreamElements(
       );
       let pending = yield* readRdbLength(cursor);
       if (!isOutline || pending > 0) yield name;
-      for (; pending > 0; pending -= 1) yield yield* raw(STREAM_ID_BYTES);
+      for (; pending > 0; pending -= 1) {
+        const id = yield* raw(STREAM_ID_BYTES);
+        parts?.pending?.push({
+          group: group.toString('latin1'),
+          consumer: name.toString('latin1'),
+          id: streamId(id.readBigUInt64BE(0), id.readBigUInt64BE(8)),
+        });
+        yield id;
+      }
     }
     if (type >= RDB_STREAM_TYPE.givenBack)
       for (let given = yield* readRdbLength(cursor); given > 0; given -= 1) yield yield* raw(STREAM_ID_BYTES);

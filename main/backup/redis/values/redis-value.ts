@@ -7,7 +7,12 @@ import { RDB_HASH_TEMPLATE_TYPE, RDB_MODULE_TYPE, isKnownRdbType, isRdbStreamTyp
 import { buildRestorePayload } from '../rdb/restore-payload.ts';
 import type { StreamEntry } from '../rdb/stream-entries.ts';
 import { redisValueDigest } from '../rdb/value-digest.ts';
-import { NEED_MORE_BYTES, readRdbCollection, readRdbStreamElements } from '../rdb/value-elements.ts';
+import {
+  NEED_MORE_BYTES,
+  readRdbCollection,
+  readRdbStreamElements,
+  type PendingStreamEntry,
+} from '../rdb/value-elements.ts';
 import { hyperLogLogRegisters, MAX_HYPERLOGLOG_BYTES } from './hyperloglog.ts';
 import { opaqueValueDigest } from './opaque-digest.ts';
 
@@ -23,6 +28,7 @@ export interface RedisStream {
   readonly lastId: bigint;
   /** The last id that was delivered to each consumer group, by its name in latin1. */
   readonly groups: ReadonlyMap<string, bigint>;
+  readonly pending?: readonly PendingStreamEntry[];
 }
 
 /** RDB version and checksum at the end of a DUMP. */
@@ -149,7 +155,7 @@ export class RedisValue {
   /** Null unless it is a stream. */
   get stream(): RedisStream | null {
     if (this.#stream || this.kind !== 'stream') return this.#stream ?? null;
-    const stream = { entries: [] as StreamEntry[], lastId: 0n, groups: new Map<string, bigint>() };
+    const stream = { entries: [] as StreamEntry[], lastId: 0n, groups: new Map<string, bigint>(), pending: [] };
     for (const element of readRdbStreamElements(this.#cursor(), this.dump[0]!, true, stream)) whole(element);
     return (this.#stream = stream);
   }

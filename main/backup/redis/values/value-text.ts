@@ -39,11 +39,29 @@ export function redisValueText(value: RedisValue): string {
   return `{ ${texts.sort().join(', ')} }`;
 }
 
+function entryText(fields: readonly Buffer[]): string {
+  const pairs = fields.flatMap((field, at) => (at % 2 === 0 ? `${quoted(field)}: ${quoted(fields[at + 1]!)}` : []));
+  return `{ ${pairs.join(', ')} }`;
+}
+
+/** The parts of a list by index, and of a stream by id, so that two values can be compared part by part. Null for other kinds. */
+export function orderedParts(value: RedisValue): ReadonlyMap<string, string> | null {
+  const { kind, stream } = value;
+  if (kind === 'list') return new Map(value.elements.map((element, index) => [String(index), quotedName(element)]));
+  if (stream === null) return null;
+  return new Map([
+    ...stream.entries.map(({ id, fields }) => [formatStreamId(id), entryText(fields)] as const),
+    ['last-generated-id', formatStreamId(stream.lastId)],
+    ...Array.from(stream.groups, ([name, id]) => [`GROUP ${quotedName(name)}`, formatStreamId(id)] as const),
+    ...(stream.pending ?? []).map(
+      ({ group, consumer, id }) =>
+        [`PENDING ${quotedName(group)} ${formatStreamId(id)}`, quotedName(consumer)] as const,
+    ),
+  ]);
+}
+
 function streamText({ entries, groups }: RedisStream): string {
-  const entryTexts = entries.map(({ id, fields }) => {
-    const pairs = fields.flatMap((field, at) => (at % 2 === 0 ? `${quoted(field)}: ${quoted(fields[at + 1]!)}` : []));
-    return `${formatStreamId(id)} { ${pairs.join(', ')} }`;
-  });
+  const entryTexts = entries.map(({ id, fields }) => `${formatStreamId(id)} ${entryText(fields)}`);
   const groupTexts = Array.from(groups, ([name, id]) => ` GROUP ${quotedName(name)} ${formatStreamId(id)}`);
   return `[ ${entryTexts.join(', ')} ]${groupTexts.join('')}`;
 }

@@ -74,7 +74,7 @@ export async function describeCollection(
       ? await withNamespaceErrors(at, () => readCollectionTotals(mongoOf(context).client(), { database, name }))
       : null;
   const views = [...all]
-    .filter(([, entry]) => entry.type === 'view' && readsFrom(entry.options, name))
+    .filter(([, entry]) => entry.type === 'view' && namesReadBy(entry.options).includes(name))
     .map(([view]) => view);
   const warnings: Text[] =
     views.length > 0 ? [liveWarning(text('warning.views', { views: someOf(views.sort()), name }))] : [];
@@ -90,11 +90,11 @@ export async function describeCollection(
 }
 
 /** Also by `$lookup`, `$graphLookup` and `$unionWith`. */
-function readsFrom(value: unknown, name: string): boolean {
-  if (typeof value !== 'object' || value === null) return false;
-  const names = (key: string, inner: unknown): boolean =>
-    inner === name && ['viewOn', 'from', 'coll', '$unionWith'].includes(key);
-  return Object.entries(value).some(([key, inner]) => names(key, inner) || readsFrom(inner, name));
+export function namesReadBy(value: unknown): readonly string[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([key, inner]) =>
+    typeof inner === 'string' && ['viewOn', 'from', 'coll', '$unionWith'].includes(key) ? inner : namesReadBy(inner),
+  );
 }
 
 /** MongoDB renames no view, so one is made again under the new name. Nothing that has the new name is ever replaced. */

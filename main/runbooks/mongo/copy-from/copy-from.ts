@@ -38,6 +38,7 @@ import type { RunbookContext } from '../../engine/runbook.ts';
 import { concludeWith, defineRunbook, wordsIn } from '../../parts.ts';
 import type en from './en.json';
 import { copySteps, LEFTOVERS, type CollectionsCopyData, type CopyEntry } from './steps.ts';
+import { namesReadBy } from '../collections/collections.ts';
 
 const text = textsOf<typeof en>();
 
@@ -101,6 +102,15 @@ const runbook = defineRunbook({
     const { changes, documents } = await describeChanges(context, source, data, copied);
     const replaced = entries.filter(({ was }) => was !== null);
     const dropped = replaced.filter(({ isDirect }) => isDirect).map(({ to }) => namespaceOf(to));
+    const unfed = copied.flatMap(({ type, database, name: view, options }) => {
+      const into = toDatabase ?? database;
+      const isThere = (name: string): boolean =>
+        there.get(into)!.has(name) || targetsOf(data).includes(`${into}.${name}`);
+      const lacking = type === 'view' ? [...new Set(namesReadBy(options))].filter((name) => !isThere(name)) : [];
+      return lacking.length > 0
+        ? text('warning.view', { view: `${into}.${view}`, names: someOf(lacking.map((name) => `${database}.${name}`)) })
+        : [];
+    });
     const names = { source: data.source, target: context.profile.name, names: someOf(targetsOf(data), 3) };
     return {
       title: text('plan.title', { collections: entries.length, source: data.source }),
@@ -113,6 +123,7 @@ const runbook = defineRunbook({
       },
       changes,
       warnings: [
+        ...unfed,
         ...(dropped.length > 0 ? [text('warning.dropped', { names: someOf(dropped, 5) })] : []),
         ...(left.length > 0 ? [text('left.series', { names: someOf(left, 5) })] : []),
         ...(await copyWarnings(context, source, 'mongo')),

@@ -99,7 +99,14 @@ export const copySteps = (data: KeysCopyData): readonly Step[] => [
   compareCopyStep(data, 'redis', () =>
     data.databases.map(([database, otherDatabase]) => {
       const skipsExtra = data.existing !== 'replace';
-      return { keys: data.keys, database, otherDatabase, skipsExtra, skipsValues: data.existing === 'keep' };
+      return {
+        keys: data.keys,
+        database,
+        otherDatabase,
+        allowsIdlePatterns: true,
+        skipsExtra,
+        skipsValues: data.existing === 'keep',
+      };
     }),
   ),
 ];
@@ -152,6 +159,7 @@ function rescueStep(data: KeysCopyData): ActStep {
     id: 'rescue',
     title: text('act.save', { keys: data.keys }),
     cancellable: true,
+    cleanUpTitle: text('cleanUp.save'),
     async cleanUp(context) {
       await using target = await KeyReader.open(context.redis!, context.signal);
       if (store) await discardUnfinishedRescue(context, chosenKeysToRescue(target, databases, data.keys), store);
