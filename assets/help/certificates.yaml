@@ -5,8 +5,8 @@ title:
   en: Renew certificates
   ar: تجديد الشهادات
 when:
-  en: The board warns that a server certificate expires soon. If you renew it before then, MongoDB needs no restart.
-  ar: تحذّر اللوحة من قرب انتهاء شهادة خادم. قبل انتهائها لا يحتاج MongoDB إلى إعادة تشغيل.
+  en: The Overview warns that a server certificate expires soon. If you renew it before then, MongoDB needs no restart.
+  ar: تحذّر النظرة العامة من قرب انتهاء شهادة خادم. قبل انتهائها لا يحتاج MongoDB إلى إعادة تشغيل.
 steps:
   - en: Get new certificates for the same names from your certificate authority.
     ar: احصل على شهادات جديدة من جهة التوثيق، بالأسماء نفسها.

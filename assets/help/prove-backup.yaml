@@ -29,8 +29,8 @@ trouble:
     ar: ليس على هذا الجهاز `mongod` أو `redis-server` بحداثة خوادمك. ثبّته، أو حدّده في `MARSAD_MONGOD` أو `MARSAD_REDIS_SERVER`.
   - en: 'The test finds differences. Do not rely on that backup: take a new one, and test it.'
     ar: 'وجد الاختبار فروقًا. لا تعتمد على تلك النسخة: خذ نسخة جديدة واختبرها.'
-  - en: The last restore test is too old. **A restore test is valid for** sets the number of days after which the board asks for a new one.
-    ar: يتقادم الاختبار. يحدد الحقل **يبقى الاختبار صالحًا لمدة** بعد كم يوم تطلب اللوحة اختبارًا جديدًا.
+  - en: The last restore test is too old. **A restore test is valid for** sets the number of days after which the Overview asks for a new one.
+    ar: يتقادم الاختبار. يحدد الحقل **يبقى الاختبار صالحًا لمدة** بعد كم يوم تطلب النظرة العامة اختبارًا جديدًا.
 next: [schedule, restore]
 keywords: [RTO, recovery time objective, restore drill, disaster recovery]
 more: [docs/backups.md#restore-tests]

@@ -21,8 +21,8 @@ steps:
     go: '#/connections'
 commands:
   - run: marsad fleet
-    en: Prints the board. The exit code is 8 if something is critical or cannot be read.
-    ar: يطبع اللوحة. ينتهي بالرمز 8 عند وجود حالة حرجة أو تعذّر القراءة.
+    en: Prints the Overview. The exit code is 8 if something is critical or cannot be read.
+    ar: يطبع النظرة العامة. ينتهي بالرمز 8 عند وجود حالة حرجة أو تعذّر القراءة.
   - run: marsad fleet --all --watch
     en: Keeps one row for each connection up to date.
     ar: يعرض سطرًا لكل ملف اتصال ويحدّثه باستمرار.

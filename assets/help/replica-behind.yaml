@@ -5,8 +5,8 @@ title:
   en: Investigate replication lag
   ar: معرفة سبب تأخّر عقدة replica
 when:
-  en: The board warns of replication lag. If the primary fails now, writes that have not reached a replica are lost.
-  ar: تحذّر اللوحة من تأخّر. إذا تعطلت عقدة primary الآن ضاعت الكتابات التي لم تصل إلى أي عقدة replica.
+  en: The Overview warns of replication lag. If the primary fails now, writes that have not reached a replica are lost.
+  ar: تحذّر النظرة العامة من تأخّر. إذا تعطلت عقدة primary الآن ضاعت الكتابات التي لم تصل إلى أي عقدة replica.
 steps:
   - en: Open **Replication lag**. Check whether one server is lagging or all, and since when.
     ar: افتح **تأخّر الـ replication**. انظر هل يتأخر خادم واحد أم الكل، ومنذ متى.

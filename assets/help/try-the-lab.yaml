@@ -13,8 +13,8 @@ steps:
   - en: Open **Overview**, choose a replica, and press **Fail over to this replica…**
     ar: افتح **نظرة عامة**، واختر عقدة replica، ثم اضغط **تنفيذ failover إلى عقدة replica هذه…**
     go: '#/fleet'
-  - en: Kill a server, and read what the board says.
-    ar: أنهِ عملية أحد الخوادم، واقرأ ما تقوله اللوحة.
+  - en: Kill a server, and read what the Overview says.
+    ar: أنهِ عملية أحد الخوادم، واقرأ ما تقوله النظرة العامة.
     go: '#/fleet'
 commands:
   - run: marsad lab start --small

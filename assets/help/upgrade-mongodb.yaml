@@ -5,7 +5,7 @@ title:
   en: Upgrade MongoDB to the next major version
   ar: ترقية MongoDB إلى الإصدار الرئيسي التالي
 when:
-  en: You move from 6.0 to 7.0, or from 7.0 to 8.0. Or the board says that the last upgrade is not finished.
+  en: You move from 6.0 to 7.0, or from 7.0 to 8.0. Or the Overview says that the last upgrade is not finished.
   ar: تنتقل من 6.0 إلى 7.0، أو من 7.0 إلى 8.0. أو تذكر النظرة العامة أن الترقية السابقة لم تكتمل.
 steps:
   - en: Open **Rolling restart of MongoDB** and enter the new version. Install it on each member when the run asks.

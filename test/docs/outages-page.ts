@@ -40,14 +40,14 @@ export function outagesPage(): string {
 
 The first problem names the cause. Below it are the steps of its cure, and its effects. A step is a runbook with its parameters filled in, or a
 command and its machine. Marsad plans each runbook that can run first, and says if it is not possible now. It repairs nothing by itself.
-Where the evidence fits several causes, the board lists these suspects, each with the command that confirms it or rules it out.
+Where the evidence fits several causes, the Overview lists these suspects, each with the command that confirms it or rules it out.
 
 After a symptom, Marsad asks up to 24 servers for their own views, settings, clients and logs, as far as its user may read them. A cause must show
 twice, two seconds apart. In a split brain, backups and changes are refused.
 
 ## Symptoms without a known cause
 
-The board also reports these, with the commands and clients that it finds, and says where it does not know the cause. A symptom must show for
+The Overview also reports these, with the commands and clients that it finds, and says where it does not know the cause. A symptom must show for
 about four seconds, or recur three times. Servers with the same symptom are one problem.
 
 | Symptom | Redis | MongoDB |
@@ -68,17 +68,17 @@ These checks have limits:
 - Servers keep no times of stalls, closed connections and Redis errors. Where these come only now and then, \`marsad fleet\` may miss them, unless a console
   with the same data folder is running. \`marsad fleet --watch\` finds them.
 - \`marsad fleet\` measures for two to four seconds if the counters show failures that no earlier call has settled, and for up to 15 after a stall.
-- Redis counts an aborted EXEC and a WAIT that times out as successes. So other writes hide WATCH contention, and of a WAIT timeout the board shows
+- Redis counts an aborted EXEC and a WAIT that times out as successes. So other writes hide WATCH contention, and of a WAIT timeout the Overview shows
   only a lagging or lost replica. Check these replies in the application.
 - Timed-out cursors show only against an earlier reading of the last hour, and only on the primary. MongoDB does not count those that end with their session.
 - Writes that a Redis failover loses show only if a console polled the old primary twice after its successor had stopped receiving them.
 - Queues are measured only while additions outrun the workers, among about 20,000 keys in each of four databases.
-- From 200 Redis nodes on, 40 nodes are judged in each poll. Stalls, queues and deleted keys are not checked, and the board says so.
+- From 200 Redis nodes on, 40 nodes are judged in each poll. Stalls, queues and deleted keys are not checked, and the Overview says so.
 
 ## Servers outside the topology
 
 Marsad remembers the servers of a connection across restarts. One that has left the topology is asked for another day, and is a problem while it
-responds, unless a runbook removed it. A former Redis primary stays on the board until it follows the new one. If it is gone for good, press
+responds, unless a runbook removed it. A former Redis primary stays on the Overview until it follows the new one. If it is gone for good, press
 **Forget this server**, or run the \`marsad fleet --dismiss\` command that the board prints.
 
 ## Deleted or overwritten data

@@ -11,14 +11,14 @@ faults:
   - { fault: kill, on: mongo-2, hidden: true }
   - { fault: kill, on: mongo-3, hidden: true }
 goal:
-  en: Nobody can place an order, and the board is red. Lead the incident from its declaration to its report. More may break while you work.
-  ar: لا يستطيع أحد إتمام طلب شراء، واللوحة حمراء. قُد الحادثة من إعلانها إلى تقريرها. وقد يتعطل المزيد في أثناء عملك.
+  en: Nobody can place an order, and the Overview is red. Lead the incident from its declaration to its report. More may break while you work.
+  ar: لا يستطيع أحد إتمام طلب شراء، والنظرة العامة حمراء. قُد الحادثة من إعلانها إلى تقريرها. وقد يتعطل المزيد في أثناء عملك.
 steps:
   - id: declared
     title: { en: The incident is declared, ar: أُعلنت الحادثة }
     how:
       en: Look at the Overview, then declare an incident for the class lab. Choose its severity by what customers cannot do. From then on Marsad writes the timeline.
-      ar: انظر إلى اللوحة، ثم أعلن حادثة لمختبر الصف. اختر خطورتها بحسب ما يعجز عنه الزبائن. ومن تلك اللحظة يكتب مرصد تسلسل الأحداث.
+      ar: انظر إلى النظرة العامة، ثم أعلن حادثة لمختبر الصف. اختر خطورتها بحسب ما يعجز عنه الزبائن. ومن تلك اللحظة يكتب مرصد تسلسل الأحداث.
     open: incidents
     check: { reading: incident.severity, one-of: [SEV1, SEV2] }
     wrong:
@@ -84,7 +84,7 @@ steps:
     title: { en: The whole platform is healthy, ar: المنصة كلها سليمة }
     how:
       en: Start the other servers in the Class lab tab. Then read the Overview again, because something new may have failed meanwhile.
-      ar: شغّل بقية الخوادم من قسم مختبر الصف. ثم اقرأ اللوحة من جديد، فقد يكون شيء آخر تعطل في أثناء ذلك.
+      ar: شغّل بقية الخوادم من قسم مختبر الصف. ثم اقرأ النظرة العامة من جديد، فقد يكون شيء آخر تعطل في أثناء ذلك.
     open: school?tab=lab
     first: [{ fault: kill, on: app, as: late, hidden: true }]
     check:

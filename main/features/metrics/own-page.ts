@@ -34,7 +34,7 @@ export function marsadMetricsPage(
     put('reading_age_seconds', 'Time since the servers were read.', (nowMs - clock.atMs) / 1000);
     for (const health of HEALTHS) {
       const count = Object.values(problems).filter((problem) => problem.health === health).length;
-      put('problems', 'Problems on the board.', count, { health });
+      put('problems', 'Problems on the Overview.', count, { health });
     }
     put('runs_under_way', 'Runs of Marsad that are not over.', runsUnderWay);
     put('redis_slots_served', 'Slots whose keys can be read and written, of 16384.', redis?.slotsCovered);
