@@ -35,7 +35,10 @@ test('a slow query is seen, gets the index that is advised, and reads only what 
     for (let visitor = 0; visitor < 10; visitor += 1) await visits.find({ visitor }).toArray();
     const page = await open('#/mongo');
     await page.getByRole('link', { name: 'Queries' }).click();
-    const row = page.getByRole('row').filter({ hasText: '{visitor: ?}' });
+    const row = page
+      .getByRole('region', { name: 'Slow queries' })
+      .getByRole('listitem')
+      .filter({ hasText: '{visitor: ?}' });
     await expect(row).toContainText('COLLSCAN');
     const advice = page.getByRole('listitem').filter({ hasText: 'site.visits has no index' });
     await advice.getByRole('link', { name: 'Build it…' }).click();
