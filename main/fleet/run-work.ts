@@ -13,6 +13,8 @@ export interface RunTopologyChanges {
   readonly removed: readonly string[];
   /** When the last restore ended. */
   readonly restoredMs?: number;
+  /** When a lab last undid its own faults, which explain the changes of primary until then. */
+  readonly labUndoneMs?: number | undefined;
   /** The runs that may have deleted data or changed a primary. */
   readonly changing?: readonly Pick<RunSummary, 'startedMs' | 'endedMs'>[];
   /** Runs that have begun a change, and neither finished it nor cleaned up. */

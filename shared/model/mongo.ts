@@ -167,6 +167,14 @@ export function memberFailoverBlocker(member: MongoMember, lagMs: number | null)
   return acknowledgesWrites(member, lagMs) ? null : 'behind';
 }
 
+/** The members through which the oplog reaches this one, the nearest first. */
+export function syncSourcesOf(members: Readonly<Record<string, MongoMember>>, key: string): readonly MongoMember[] {
+  const chain = new Set([members[key]]);
+  // A set is iterated up to its latest additions, and ends a circle of outdated sources.
+  for (const member of chain) if (member?.syncSource) chain.add(members[member.syncSource]);
+  return [...chain].slice(1).filter((member) => member !== undefined);
+}
+
 /** Column order of a member's figures row. */
 export const MONGO_FIGURES = Object.keys(MONGO_READINGS) as readonly MongoFigure[];
 

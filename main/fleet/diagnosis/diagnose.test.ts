@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MONGO_FIGURES } from '../../../shared/model/mongo.ts';
 import { groupProblemsByCause } from '../../../shared/texts/problem-order.ts';
 import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { cureStepsOf } from '../../../shared/views/cures.ts';
@@ -55,6 +56,22 @@ test('an explained symptom keeps its id, and loses its own guess and runbook', (
   assert.ok(effects.some(({ id }) => id.startsWith('redis.refused/')));
   for (const { causedBy, cause, runbook } of effects)
     assert.deepEqual([causedBy, cause.key, runbook], [problem.id, 'diagnosis.follows', undefined]);
+});
+
+test('a lock explains the lag of its member and of one that syncs from it, and no network is blamed', () => {
+  const recording = structuredClone(recordings.get('forgotten-lock')!);
+  const { state, look } = recording;
+  const members = Object.values(state.mongoMembers);
+  const locked = members.find(({ isFsyncLocked }) => isFsyncLocked)!;
+  const chained = members.find((member) => member !== locked && member.state === 'SECONDARY')!;
+  Object.assign(chained, { syncSource: locked.key });
+  for (const { key } of [locked, chained])
+    Object.assign(state.mongoFigures[key]!, { [MONGO_FIGURES.indexOf('lagMs')]: 60_000 });
+  for (const view of [...look.views.mongo, ...look.earlier.mongo]) Object.assign(view, { hasAppliedAll: true });
+  const { problems } = boardOf(recording);
+  assert.doesNotMatch(Object.keys(problems).join(), /slow-fetch/);
+  for (const { key } of [locked, chained])
+    assert.equal(problems[`mongo.lag/${key}`]?.causedBy, `mongo.fsync-locked/${locked.key}`);
 });
 
 test('a warning that Redis survives does not outrank the damage that ends it', () => {

@@ -1,6 +1,7 @@
 // The diagnosis: from the symptoms of a poll and the servers' own views to causes, their effects and their cures. Pure.
 
 import type { FleetState } from '../../../shared/model/fleet.ts';
+import { syncSourcesOf } from '../../../shared/model/mongo.ts';
 import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
 import type { ProblemFinding } from '../areas/finding.ts';
@@ -99,6 +100,15 @@ function refutes(cause: ProblemFinding, symptom: ProblemFinding): boolean {
   );
 }
 
+/** Whoever syncs through a locked member falls behind with it. */
+function isLockUpstream(cause: ProblemFinding, effect: ProblemFinding, { mongoMembers }: FleetState): boolean {
+  return (
+    cause.kind === 'mongo.fsync-locked' &&
+    matchesProblem(['mongo.lag', 'mongo.outrun'], effect) &&
+    syncSourcesOf(mongoMembers, subjectOfProblem(effect)).some(({ key }) => key === subjectOfProblem(cause))
+  );
+}
+
 /** Effect → its first cause. Where two problems could cause each other, the upper row of the table is the cause. */
 function rootsOf(problems: readonly ProblemFinding[], state: FleetState): ReadonlyMap<ProblemFinding, ProblemFinding> {
   const roots = new Map<ProblemFinding, ProblemFinding>();
@@ -112,7 +122,7 @@ function rootsOf(problems: readonly ProblemFinding[], state: FleetState): Readon
   for (const [place, effects] of kinds.entries()) {
     const above = kinds.slice(0, place).flat();
     for (const effect of effects) {
-      const cause = above.find((each) => canCause(each, effect, shardOf));
+      const cause = above.find((each) => canCause(each, effect, shardOf) || isLockUpstream(each, effect, state));
       if (cause) roots.set(effect, roots.get(cause) ?? cause);
     }
   }

@@ -141,7 +141,7 @@ export class Recollection {
   addTo(state: FleetState, views?: ServerViews): FleetState {
     const { memory, work, report } = this.#sources;
     if (memory === undefined) return state;
-    const { removed = [], restoredMs = 0, changing = [] } = work?.() ?? {};
+    const { removed = [], restoredMs = 0, changing = [], labUndoneMs } = work?.() ?? {};
     const outsiders = memory.outsidersOf(state, removed);
     const outside = views?.outside;
     for (const each of outsiders)
@@ -160,6 +160,7 @@ export class Recollection {
               restoredMs,
               memory.dismissed()[`${area}.${kind === 'cursors-lost' ? kind : 'data-deleted'}`] ?? 0,
             ) &&
+          !(kind === 'new-primary' && labUndoneMs && labUndoneMs + POLL_MS >= fromMs) &&
           !changing.some(({ startedMs, endedMs }) => startedMs <= atMs && (endedMs ?? nowMs) + POLL_MS >= fromMs),
       );
     return {

@@ -12,6 +12,8 @@ export interface LabProfileSource {
   awaited?(): string | null;
   /** True if the board is not to warn that this profile has no backup. */
   mayLackBackups?(profile: Profile): boolean;
+  /** When the faults that the lab itself had made were last undone. */
+  undoneMs?(profileId: string): number | undefined;
   onChange(listener: () => void): () => void;
 }
 
@@ -22,6 +24,7 @@ export function mergeLabProfileSources(...labs: readonly LabProfileSource[]): La
     secrets: () => Object.fromEntries(labs.flatMap((lab) => Object.entries(lab.secrets?.() ?? {}))),
     awaited: () => labs.flatMap((lab) => lab.awaited?.() ?? [])[0] ?? null,
     mayLackBackups: (profile) => labs.some((lab) => lab.mayLackBackups?.(profile)),
+    undoneMs: (profileId) => labs.flatMap((lab) => lab.undoneMs?.(profileId) ?? [])[0],
     onChange(listener) {
       const stops = labs.map((lab) => lab.onChange(listener));
       return () => stops.forEach((stop) => stop());

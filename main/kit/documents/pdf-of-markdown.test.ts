@@ -76,6 +76,15 @@ test('chapters begin on pages of their own, and the first on the first', async (
   );
 });
 
+test('a cover lists the chapters with their pages, and a handout has no digest', async () => {
+  const cover = { subtitle: 'For the trainer', contents: 'Contents' };
+  const options = { ...OPTIONS, cover, hasChapters: true, hasDigest: false };
+  const pages = await pagesOf(await pdfOfMarkdown('# One\n\n# Two', options));
+  assert.match(pages[0] ?? '', /For the trainer.*Contents.*2.*One.*3.*Two/);
+  assert.match(pages[2] ?? '', /Two.*Page 3 of 3/);
+  assert.doesNotMatch(pages.join(), /SHA-256/);
+});
+
 test('what no face can draw, and what hides in text, is written as its code point', async () => {
   const [page] = await pagesOf(await pdfOfMarkdown('key 日 and a\u202Egnp.exe', OPTIONS));
   assert.match(page ?? '', /key \\u\{65e5\} and a ?\\u\{202e\} ?gnp\.exe/);

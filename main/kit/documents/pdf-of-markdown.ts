@@ -10,6 +10,13 @@ import { loadFontFaces } from './fonts.ts';
 import { layOutTextLines, type TextDirection } from './lines.ts';
 import { createPdfPage, PDF_COLOURS, PDF_PAGE_MARGIN, type PdfDrawing, type PdfPage } from './page.ts';
 
+/** A first page with the title, and the chapters with their page numbers. */
+export interface PdfCover {
+  readonly subtitle: string;
+  /** The heading above the chapters. */
+  readonly contents: string;
+}
+
 export interface PdfOptions {
   /** In the header of every page, and the document's own title. */
   readonly title: string;
@@ -21,6 +28,9 @@ export interface PdfOptions {
   readonly createdMs?: number;
   /** Each heading of the first rank begins a page, so that a chapter can be printed alone. */
   readonly hasChapters?: boolean;
+  readonly cover?: PdfCover | undefined;
+  /** False for what is no evidence, such as a handout. */
+  readonly hasDigest?: boolean;
   /** A paragraph that holds only one of these names is drawn by its function. */
   readonly figures?: ReadonlyMap<string, (page: PdfPage) => void>;
 }
@@ -49,25 +59,68 @@ export async function pdfOfMarkdown(markdown: string, options: PdfOptions): Prom
 }
 
 function* drawDocument(page: PdfPage, markdown: string, options: PdfOptions): PdfDrawing {
-  const { hasChapters = false } = options;
+  const { title, cover, hasChapters = false } = options;
+  const chapters: Chapter[] = [];
+  if (cover) page.document.addPage();
   for (const block of parseMarkdownBlocks(markdown)) {
-    if (hasChapters && block.type === 'heading' && block.depth === 1) page.need(Number.POSITIVE_INFINITY);
+    if (hasChapters && block.type === 'heading' && block.depth === 1) {
+      page.need(Number.POSITIVE_INFINITY);
+      const name = block.spans.map(({ text }) => text).join('');
+      chapters.push({ name, page: page.document.bufferedPageRange().count });
+      page.document.outline.addItem(name);
+    }
     const figure = block.type === 'paragraph' && options.figures?.get(block.spans.map(({ text }) => text).join(''));
     if (figure) figure(page);
     else yield* drawPdfBlocks(page, [block], { left: page.left, right: page.right });
   }
+  if (cover) drawCover(page, title, cover, chapters);
   yield* stampPages(page, options, hash('sha256', markdown));
 }
 
-function* stampPages(page: PdfPage, { title, language, footer = '' }: PdfOptions, digest: string): PdfDrawing {
+interface Chapter {
+  readonly name: string;
+  readonly page: number;
+}
+
+function drawCover(page: PdfPage, title: string, { subtitle, contents }: PdfCover, chapters: readonly Chapter[]): void {
+  const { faces, direction, left, right } = page;
+  const write = (text: string, size: number, align: 'start' | 'end' = 'start'): void => {
+    for (const line of layOutTextLines([{ text, style: 'plain' }], {
+      faces,
+      size,
+      width: right - left - 40,
+      direction,
+    }))
+      page.line(line, { left, right, size, align });
+  };
+  page.document.switchToPage(0);
+  page.y = 180;
+  write(title, 30);
+  write(subtitle, 13);
+  page.y += 70;
+  write(contents, 16);
+  for (const chapter of chapters) {
+    const top = (page.y += 8);
+    write(String(chapter.page), 11, 'end');
+    page.y = top;
+    write(chapter.name, 11);
+  }
+}
+
+function* stampPages(
+  page: PdfPage,
+  { title, language, footer = '', cover, hasDigest = true }: PdfOptions,
+  digest: string,
+): PdfDrawing {
   const { count } = page.document.bufferedPageRange();
   const middle = page.document.page.width / 2;
   const { left, right, bottom } = page;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = cover ? 1 : 0; index < count; index += 1) {
     yield;
     page.document.switchToPage(index);
     small(page, title, { y: PDF_PAGE_MARGIN - 14, left, right: right - 210, align: 'start' });
-    small(page, `SHA-256 ${digest.slice(0, 32)}`, { y: PDF_PAGE_MARGIN - 14, left, right, align: 'end' }, 'code');
+    if (hasDigest)
+      small(page, `SHA-256 ${digest.slice(0, 32)}`, { y: PDF_PAGE_MARGIN - 14, left, right, align: 'end' }, 'code');
     page.document
       .moveTo(left, PDF_PAGE_MARGIN + 2)
       .lineTo(right, PDF_PAGE_MARGIN + 2)

@@ -18,6 +18,7 @@ export function asManagedLab(lab: ClassLab): ManagedLab {
     // Every build begins without a backup, and the board must be quiet until somebody breaks something.
     mayLackBackups: ({ id, environment }) => id === CLASS_LAB_PROFILE && environment === 'lab',
     builtMs: (profileId) => (profileId === CLASS_LAB_PROFILE ? now().builtMs : null),
+    undoneMs: (profileId) => (profileId === CLASS_LAB_PROFILE ? now().undoneMs : undefined),
     controlOf: ({ id }) => (id === CLASS_LAB_PROFILE && now().shape === 'single' ? labControl(lab) : undefined),
     onChange(listener) {
       let known = [now().profile, awaited()];

@@ -84,7 +84,7 @@ export interface ClassLabModule<Methods = LabModuleMethods> {
   /** What consoles may call: `classLab.call('faults', 'inject', order)`. */
   readonly methods: Methods;
   /** Its fields of the lab's state. Asked four times a second, and after every call. */
-  state(): Partial<Pick<ClassLabState, 'faults' | 'scenario' | 'shop' | 'load'>>;
+  state(): Partial<Pick<ClassLabState, 'faults' | 'undoneMs' | 'scenario' | 'shop' | 'load'>>;
   /** The data servers are ready, after a build or a restore. The lab is ready when this is done, part after part. */
   afterBuild?(): Promise<void>;
   /** Undo faults and stop load: the servers go on running afterwards. Last part first. */

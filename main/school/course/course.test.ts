@@ -22,7 +22,9 @@ import { unwrappedTextWidth } from '../../kit/documents/lines.ts';
 import { readExamQuestions } from '../exam/questions.ts';
 import { listExercises } from '../exercises/library.ts';
 import { unmetExampleExpectations } from './examples/example.ts';
-import { buildCourseHandout, missedQuestionsHandout } from './handouts.ts';
+import { buildLessonExample } from './examples/example.ts';
+import { LessonExampleFile } from './format.ts';
+import { examPaper, buildCourseHandout, missedQuestionsHandout } from './handouts.ts';
 import {
   EMPTY_COURSE_PROGRESS,
   toCourseProgress,
@@ -154,9 +156,35 @@ test('a handout has the diagram of the lab, and every picture, example and usual
     assert.equal(markdown.match(/^::picture \d+$/gm)?.length, pictures?.size);
     assert.equal(pictures?.size, 1 + parts.filter((part) => 'picture' in part).length);
     for (const part of parts)
-      if ('example' in part) assert.ok(markdown.includes(part.example.recorded ?? part.example.id));
+      if ('example' in part)
+        assert.ok(
+          markdown.includes(
+            part.example.recorded ?? fillAddressPlaceholders(part.example.code, part.example.addresses),
+          ),
+        );
     for (const { mistake } of allLessonSections(session))
       assert.ok(markdown.includes(mistake?.ar.split('\n')[0] ?? ''));
+  }
+});
+
+test('an example runs on every shape that has the servers which it uses', () => {
+  const shapesOf = (file: object) =>
+    buildLessonExample('trial', LessonExampleFile.parse({ expect: ['.'], ...file }), 'platform').shown.shapes;
+  assert.deepEqual(shapesOf({ mongosh: '1' }), ['platform', 'set']);
+  assert.deepEqual(shapesOf({ redis: 'PING' }), ['platform', 'cluster']);
+  for (const file of [{ js: 'redis.get(db.x)' }, { shell: 'curl {{nginx}}' }, { mongosh: '1', lab: 'platform' }])
+    assert.deepEqual(shapesOf(file), ['platform']);
+});
+
+test('the key of a paper exam names the right option of each question as it was printed', async () => {
+  const bank = await readExamQuestions();
+  const [paper, key] = examPaper(bank, 7, 'en').markdown.split('# Answer key') as [string, string];
+  const printed = paper.split(/^### .*\n\n/m).slice(1);
+  const rows = [...key.matchAll(/^\| (\d+) \| (\d) \| `(.*)` /gm)];
+  assert.ok(rows.length > 0 && rows.length === printed.length);
+  for (const [, number, place, id] of rows) {
+    const right = bank.find((question) => question.id === id)!.options.find(({ isRight }) => isRight)!;
+    assert.ok(printed[Number(number) - 1]!.includes(`\n${place}. ${right.words.en}`), id);
   }
 });
 

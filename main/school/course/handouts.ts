@@ -5,10 +5,14 @@ import {
   type CourseSession,
   type PlannedLabServer,
 } from '../../../shared/model/school/course.ts';
+import { EXAM_DURATION_MS, PASS_MARK } from '../../../shared/model/school/exam.ts';
 import type { ExerciseSummary } from '../../../shared/model/school/exercise.ts';
 import type { LessonBoxDiagram, LessonPictureSpec } from '../../../shared/model/school/lesson.ts';
 import type { ExamQuestion } from '../../../shared/model/school/questions.ts';
 import { wordingsOf, type Language } from '../../../shared/text.ts';
+import type { PdfCover } from '../../kit/documents/pdf-of-markdown.ts';
+import { pickExamQuestions } from '../exam/draw.ts';
+import { withShuffledOptions } from '../exam/shuffle.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { lessonSectionMarkdown } from './section-markdown.ts';
@@ -18,6 +22,7 @@ const t = wordingsOf(en, ar);
 export interface CourseHandout {
   readonly title: string;
   readonly markdown: string;
+  readonly cover?: PdfCover;
   /** By the paragraph of the Markdown that stands for each. */
   readonly pictures?: ReadonlyMap<string, LessonPictureSpec>;
 }
@@ -39,6 +44,12 @@ export function buildCourseHandout(sessions: readonly CourseSession[], options: 
   };
   return {
     pictures,
+    ...(!only && {
+      cover: {
+        subtitle: t(options.withNotes ? 'cover.notes' : 'cover')[options.language],
+        contents: t('contents')[options.language],
+      },
+    }),
     title: (only ? t('session', { session: only.session, title: only.title }) : t('course'))[options.language],
     markdown: `${sessions.flatMap((session) => blocksOf(session, options, draw)).join('\n\n')}\n`,
   };
@@ -63,7 +74,7 @@ function blocksOf(
     draw(labPicture(one)),
     ...sections.flatMap((section) => [
       `## ${section.title[language]}`,
-      lessonSectionMarkdown(section, language, draw).trimEnd(),
+      lessonSectionMarkdown(section, language, { draw }).trimEnd(),
       ...(withNotes
         ? [
             say('notes', { time: time(section.minutes), notes: section.notes })
@@ -74,7 +85,7 @@ function blocksOf(
     ]),
     ...study.flatMap((section) => [
       `## ${say('study', { title: section.title })}`,
-      lessonSectionMarkdown(section, language, draw).trimEnd(),
+      lessonSectionMarkdown(section, language, { draw }).trimEnd(),
     ]),
     ...(own.length > 0 ? [`## ${say('exercises')}`] : []),
     ...own.flatMap((exercise) => [
@@ -142,4 +153,31 @@ export function missedQuestionsHandout(questions: readonly ExamQuestion[], langu
     ]),
   ];
   return { title: say('missed'), markdown: `${blocks.join('\n\n')}\n` };
+}
+
+/** Drawn as a sitting is. The key is a chapter of its own, so that it can be kept back. */
+export function examPaper(bank: readonly ExamQuestion[], seed: number, language: Language): CourseHandout {
+  const say: (...words: Parameters<typeof t>) => string = (key, values) => t(key, values)[language];
+  const asked = pickExamQuestions(bank, seed, []).map((question) => withShuffledOptions(question, seed));
+  const title = say('exam', { paper: String(seed) });
+  const blocks = [
+    `# ${title}`,
+    say('exam.name'),
+    say('exam.how', { time: t('minutes', { count: EXAM_DURATION_MS / 60_000 }), mark: PASS_MARK }),
+    ...asked.flatMap(({ stem, options }, index) => [
+      `### ${say('exam.question', { number: index + 1 })}`,
+      stem[language],
+      options.map(({ words }, place) => `${place + 1}. ${words[language]}`).join('\n'),
+    ]),
+    `# ${say('exam.key')}`,
+    [
+      say('exam.columns'),
+      '|---|---|---|---|',
+      ...asked.map(
+        ({ id, session, options }, index) =>
+          `| ${index + 1} | ${options.findIndex(({ isRight }) => isRight) + 1} | \`${id}\` | ${session} |`,
+      ),
+    ].join('\n'),
+  ];
+  return { title, markdown: `${blocks.join('\n\n')}\n` };
 }

@@ -7,9 +7,15 @@ import { pdfOfMarkdown } from '../../kit/documents/pdf-of-markdown.ts';
 import { drawLessonPicture } from './draw-picture.ts';
 import type { CourseHandout } from './handouts.ts';
 
-const { title, markdown, pictures = [], language } = workerData as CourseHandout & { readonly language: Language };
+const {
+  title,
+  markdown,
+  cover,
+  pictures = [],
+  language,
+} = workerData as CourseHandout & { readonly language: Language };
 const figures = new Map(
   [...pictures].map(([place, picture]) => [place, (page: PdfPage) => drawLessonPicture(page, picture, language)]),
 );
-const pdf = await pdfOfMarkdown(markdown, { title, language, hasChapters: true, figures });
+const pdf = await pdfOfMarkdown(markdown, { title, language, cover, hasChapters: true, hasDigest: false, figures });
 parentPort!.postMessage(pdf.toString('base64'));

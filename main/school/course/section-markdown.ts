@@ -13,24 +13,30 @@ import en from './en.json' with { type: 'json' };
 
 const t = wordingsOf(en, ar);
 
+interface SectionMarkdownOptions {
+  /** What stands for a picture. */
+  readonly draw?: (picture: LessonPictureSpec) => string;
+  /** For the terminal, where an example is run by its id. */
+  readonly withIds?: boolean;
+}
+
 export function lessonSectionMarkdown(
   { parts, mistake }: Pick<StudySection, 'parts' | 'mistake'>,
   language: Language,
-  /** What stands for a picture. */
-  draw = ({ caption }: LessonPictureSpec): string => t('picture', { caption })[language],
+  { draw = ({ caption }) => t('picture', { caption })[language], withIds = false }: SectionMarkdownOptions = {},
 ): string {
   const blocks = parts.flatMap((part) => {
     if ('text' in part) return [part.text[language].trimEnd()];
-    return 'picture' in part ? [draw(part.picture)] : exampleBlocks(part.example, language);
+    return 'picture' in part ? [draw(part.picture)] : exampleBlocks(part.example, language, withIds);
   });
   if (mistake) blocks.push(`**${t('mistake')[language]}** ${mistake[language].trim()}`.replaceAll(/^/gm, '> '));
   return `${blocks.join('\n\n')}\n`;
 }
 
-function exampleBlocks(example: LessonCodeExample, language: Language): readonly string[] {
+function exampleBlocks(example: LessonCodeExample, language: Language, withIds: boolean): readonly string[] {
   const { id, kind, heading, code, commands, recorded, addresses } = example;
   const fenced = (text: string): string => `\`\`\`\n${fillAddressPlaceholders(text, addresses)}\n\`\`\``;
-  const title = `#### ${t('example')[language]} \`${id}\``;
+  const title = `#### ${t('example')[language]}${withIds ? ` \`${id}\`` : ''}`;
   if (isReplTranscriptExample(example)) return [title, fenced(`$ ${heading}\n${recorded ?? code}`)];
   return [
     kind === 'shell' ? title : `${title} · \`${heading}\``,

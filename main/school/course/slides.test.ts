@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fillAddressPlaceholders } from '../../../shared/model/school/lesson.ts';
 import { presentationOf } from '../../../shared/model/school/presentation.ts';
 import { LessonSectionFile } from './format.ts';
 import { buildCourseHandout } from './handouts.ts';
@@ -54,7 +55,10 @@ test('every part of a section is in the notes of each of its slides, and in the 
             ? part.text[language]
             : 'picture' in part
               ? part.picture.caption[language]
-              : `\`${part.example.id}\``,
+              : fillAddressPlaceholders(part.example.recorded ?? part.example.code, part.example.addresses).replaceAll(
+                  /^> /gm,
+                  '',
+                ),
         );
         for (const piece of [...pieces, mistake?.[language].trim() ?? ''])
           assert.ok(notes.includes(piece) && handout.includes(piece), `${session.session}/${id}: ${piece}`);

@@ -14,7 +14,7 @@ import { MemberCard, ReplicaSetDiagram } from './ReplicaSetDiagram.tsx';
 import { DeferOffscreen } from '../../components/Screen.tsx';
 import { SearchablePagedList } from '../../views/SearchablePagedList.tsx';
 import { SplitSides } from './SplitSides.tsx';
-import { computeShardLayout, groupServersByHost, isSingleHostFleet } from './node-facts.ts';
+import { lacksMajority, computeShardLayout, groupServersByHost, isSingleHostFleet } from './node-facts.ts';
 import { ShardRows } from './ShardRows.tsx';
 import { NodeCard } from './NodeCard.tsx';
 import { SentinelCards } from './SentinelCards.tsx';
@@ -175,6 +175,7 @@ export function ServersByHost({ fleet, selected }: ServersByHostProps) {
                         key={node.id}
                         node={node}
                         figures={fleet.redisFigures[node.id]}
+                        isMajorityLost={lacksMajority(fleet.redis)}
                         shard={shardOf.get(node.id) ?? null}
                         isSelected={selected === node.id}
                         isPortEnough
@@ -186,6 +187,7 @@ export function ServersByHost({ fleet, selected }: ServersByHostProps) {
                         member={member}
                         source={undefined}
                         figures={fleet.mongoFigures[member.key]}
+                        isMajorityLost={lacksMajority(fleet.mongo)}
                         isSelected={selected === member.key}
                         isPortEnough
                       />

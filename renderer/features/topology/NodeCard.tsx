@@ -8,7 +8,7 @@ import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { formatNumber, formatRate, formatSize } from '../../words/format.ts';
 import { useWords, type UiTranslator } from '../../words/words.ts';
 import { href, useRoute } from '../../route.ts';
-import { redisNodeCondition } from './node-facts.ts';
+import { cardHealth, redisNodeCondition } from './node-facts.ts';
 import { ServerCard } from './ServerCard.tsx';
 import en from './en.json';
 
@@ -17,6 +17,7 @@ export interface NodeCardProps {
   readonly figures: FiguresRow | undefined;
   /** Index of its shard; null for a node without one. */
   readonly shard: number | null;
+  readonly isMajorityLost: boolean;
   readonly isSelected: boolean;
   /** The port alone, where all nodes are on one host. */
   readonly isPortEnough: boolean;
@@ -32,7 +33,7 @@ const MemoryUsed = createContext<number | null>(null);
 export function NodeCard({ figures, ...card }: NodeCardProps) {
   const t = useWords(en);
   return (
-    <Words value={wordsOn(card.node, figures, t)}>
+    <Words value={wordsOn(card.node, figures, card.isMajorityLost, t)}>
       <MemoryUsed value={memoryPercent(figures)}>
         <Card {...card} />
       </MemoryUsed>
@@ -43,6 +44,7 @@ export function NodeCard({ figures, ...card }: NodeCardProps) {
 const Card = memo(function Card({
   node,
   shard,
+  isMajorityLost,
   isSelected,
   isPortEnough,
   compact = false,
@@ -54,7 +56,7 @@ const Card = memo(function Card({
   return (
     <ServerCard
       href={isSelected ? href(screen) : href(screen, undefined, { node: node.id })}
-      health={node.health}
+      health={cardHealth(node.health, isMajorityLost && node.role === 'replica' && node.presence === 'live')}
       name={isPortEnough ? `:${node.port}` : address}
       title={address}
       presence={node.presence}
@@ -107,8 +109,13 @@ function memoryPercent(figures: FiguresRow | undefined): number | null {
   return used === null || !limit ? null : Math.round((used / limit) * 100);
 }
 
-function wordsOn(node: RedisNode, figures: FiguresRow | undefined, t: UiTranslator<typeof en>): string {
-  const condition = redisNodeCondition(node, figures);
+function wordsOn(
+  node: RedisNode,
+  figures: FiguresRow | undefined,
+  isMajorityLost: boolean,
+  t: UiTranslator<typeof en>,
+): string {
+  const condition = redisNodeCondition(node, figures, isMajorityLost);
   if (condition !== 'serving') return t(`node.${condition}`);
   const ops = redisFigure(figures, 'opsPerSecond');
   const memory = redisFigure(figures, 'usedMemoryBytes');

@@ -14,7 +14,7 @@ import { Code } from '../../components/Code.tsx';
 import { formatNumber, formatRate } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { href, useRoute } from '../../route.ts';
-import { memberReplicationLink, membersInOrder } from './node-facts.ts';
+import { cardHealth, lacksMajority, memberReplicationLink, membersInOrder } from './node-facts.ts';
 import { ReplicationTree } from './ReplicationTree.tsx';
 import { ServerCard } from './ServerCard.tsx';
 import en from './en.json';
@@ -39,6 +39,7 @@ export function ReplicaSetDiagram({ fleet, selected, isPortEnough }: ReplicaSetD
           : fleet.mongoMembers[member.syncSource]
       }
       figures={fleet.mongoFigures[member.key]}
+      isMajorityLost={lacksMajority(fleet.mongo)}
       isSelected={selected === member.key}
       isPortEnough={isPortEnough}
     />
@@ -68,11 +69,12 @@ export interface MemberCardProps {
   /** What it syncs from, where that is not the primary. */
   readonly source: MongoMember | undefined;
   readonly figures: FiguresRow | undefined;
+  readonly isMajorityLost: boolean;
   readonly isSelected: boolean;
   readonly isPortEnough: boolean;
 }
 
-export function MemberCard({ member, source, figures, isSelected, isPortEnough }: MemberCardProps) {
+export function MemberCard({ member, source, figures, isMajorityLost, isSelected, isPortEnough }: MemberCardProps) {
   const isPrimary = member.state === 'PRIMARY';
   const { screen } = useRoute();
   const addressOf = ({ host, port }: MongoMember): string =>
@@ -80,7 +82,7 @@ export function MemberCard({ member, source, figures, isSelected, isPortEnough }
   return (
     <ServerCard
       href={isSelected ? href(screen) : href(screen, undefined, { member: member.key })}
-      health={member.health}
+      health={cardHealth(member.health, isMajorityLost && memberReachability(member) === 'live')}
       name={addressOf(member)}
       title={formatAddress(member)}
       presence={memberReachability(member)}
@@ -91,7 +93,12 @@ export function MemberCard({ member, source, figures, isSelected, isPortEnough }
       colour={isPrimary ? 'var(--healthy)' : undefined}
     >
       <span className="small">
-        <MemberWords member={member} figures={figures} source={source && addressOf(source)} />
+        <MemberWords
+          member={member}
+          figures={figures}
+          isMajorityLost={isMajorityLost}
+          source={source && addressOf(source)}
+        />
       </span>
     </ServerCard>
   );
@@ -100,8 +107,10 @@ export function MemberCard({ member, source, figures, isSelected, isPortEnough }
 function MemberWords({
   member,
   figures,
+  isMajorityLost,
   source,
 }: {
+  readonly isMajorityLost: boolean;
   readonly member: MongoMember;
   readonly figures: FiguresRow | undefined;
   readonly source: string | undefined;
@@ -121,7 +130,7 @@ function MemberWords({
   const isFollower = member.state !== 'PRIMARY' && member.key !== 'standalone';
   const isReady = memberFailoverBlocker(member, mongoFigure(figures, 'lagMs')) === null;
   const words = [
-    isFollower ? t(isReady ? 'set.electable' : 'set.notElectable') : null,
+    isFollower ? t(isMajorityLost ? 'set.noMajority' : isReady ? 'set.electable' : 'set.notElectable') : null,
     isFollower || ops === null ? null : t('node.ops', { rate: formatRate(ops) }),
     isFollower || connections === null ? null : t('set.connections', { open: formatNumber(connections) }),
     member.priority === null || member.priority === 1 ? null : t('set.priority', { priority: String(member.priority) }),

@@ -9,7 +9,7 @@ import { shardColour } from '../../charts/shard-colour.ts';
 import { Code } from '../../components/Code.tsx';
 import { useWords } from '../../words/words.ts';
 import { NodeCard } from './NodeCard.tsx';
-import { migratingSlotSummary, replicationLink } from './node-facts.ts';
+import { lacksMajority, migratingSlotSummary, replicationLink } from './node-facts.ts';
 import { ReplicationTree } from './ReplicationTree.tsx';
 import en from './en.json';
 import styles from './ShardColumn.module.css';
@@ -36,6 +36,7 @@ export function ShardColumn({ fleet, shard, shards, selected, isPortEnough, comp
       key={node.id}
       node={node}
       figures={fleet.redisFigures[node.id]}
+      isMajorityLost={lacksMajority(fleet.redis)}
       shard={shard.index}
       isSelected={selected === node.id}
       isPortEnough={isPortEnough}

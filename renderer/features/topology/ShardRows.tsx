@@ -10,6 +10,7 @@ import { SearchablePagedList } from '../../views/SearchablePagedList.tsx';
 import { useWords } from '../../words/words.ts';
 import { NodeCard } from './NodeCard.tsx';
 import {
+  lacksMajority,
   computeShardLayout,
   shardPeersByPrimary,
   isShardUnhealthy,
@@ -81,6 +82,7 @@ export function NodesWithoutShard({ fleet, nodes, selected, ...card }: StraysPro
             {...card}
             node={node}
             figures={fleet.redisFigures[node.id]}
+            isMajorityLost={lacksMajority(fleet.redis)}
             shard={null}
             isSelected={selected === node.id}
           />

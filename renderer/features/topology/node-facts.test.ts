@@ -6,6 +6,8 @@ import {
   computeShardLayout,
   shardPeersByPrimary,
   redisNodeCondition,
+  cardHealth,
+  lacksMajority,
   groupServersByHost,
   migratingSlotSummary,
   replicationLink,
@@ -88,4 +90,17 @@ test('slots on the move name the shard they go to', () => {
   const source: RedisNode = { ...PRIMARY, open: [{ slot: 5, kind: 'migrating', peer: 'p2' }] };
   const { shards } = computeShardLayout({ p1: source, p2: { ...PRIMARY, id: 'p2', ranges: [{ from: 101, to: 200 }] } });
   assert.deepEqual(migratingSlotSummary(shards[0]!, shards), { count: 1, to: 1 });
+});
+
+test('nobody can be elected without a majority, and unknown votes are no lost majority', () => {
+  const lacks = (mode: string, votersUp: number | null, voters = 3): boolean =>
+    lacksMajority({ mode, votersUp, voters } as Parameters<typeof lacksMajority>[0]);
+  assert.deepEqual([lacks('replica-set', 1), lacks('replica-set', 2, 4), lacks('cluster', 1)], [true, true, true]);
+  assert.ok(
+    ![lacks('replica-set', 2), lacks('replica-set', null), lacks('sentinel', 0, 1), lacks('cluster', 0, 0)].includes(
+      true,
+    ),
+  );
+  assert.equal(redisNodeCondition(REPLICA, row({ lagMs: 0 }), true), 'noMajority');
+  assert.deepEqual([cardHealth('healthy', true), cardHealth('critical', true)], ['attention', 'critical']);
 });

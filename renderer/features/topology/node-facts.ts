@@ -2,7 +2,7 @@
 
 import { isSocketPath } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { isNotHealthy } from '../../../shared/model/health.ts';
+import { isNotHealthy, worseHealth, type Health } from '../../../shared/model/health.ts';
 import { mongoFigure, memberReachability, type MongoMember } from '../../../shared/model/mongo.ts';
 import {
   isDataBearingPrimary,
@@ -43,6 +43,7 @@ export function replicationLink(replica: RedisNode, figures: FiguresRow | undefi
 export type RedisNodeCondition =
   | 'inSync'
   | 'unfit'
+  | 'noMajority'
   | 'behind'
   | 'linkDown'
   | 'syncing'
@@ -52,8 +53,23 @@ export type RedisNodeCondition =
   | 'serving'
   | Exclude<RedisNode['presence'], 'live'>;
 
+/** True if too few voters are up to elect anybody. Outside a cluster, Redis primaries do not vote. */
+export function lacksMajority(summary: FleetState['redis' | 'mongo']): boolean {
+  if (summary?.mode !== 'cluster' && summary?.mode !== 'replica-set') return false;
+  const { voters, votersUp } = summary;
+  return voters !== null && votersUp !== null && voters > 0 && votersUp * 2 <= voters;
+}
+
+/** A server that is well itself is still of no use for a failover while nobody can elect it. */
+export const cardHealth = (own: Health, isStranded: boolean): Health =>
+  isStranded ? worseHealth(own, 'attention') : own;
+
 /** What to say of a node in a few words; `serving` stands for its figures. */
-export function redisNodeCondition(node: RedisNode, figures: FiguresRow | undefined): RedisNodeCondition {
+export function redisNodeCondition(
+  node: RedisNode,
+  figures: FiguresRow | undefined,
+  isMajorityLost = false,
+): RedisNodeCondition {
   if (node.presence !== 'live') return node.presence;
   if (node.loadingMs !== null) return 'loading';
   if (node.role === 'primary' && !isDataBearingPrimary(node)) return 'slotless';
@@ -62,7 +78,8 @@ export function redisNodeCondition(node: RedisNode, figures: FiguresRow | undefi
   if (kind === 'down') return 'linkDown';
   if (kind === 'unknown') return 'reading';
   if (kind !== 'close') return kind;
-  return replicaFailoverReadiness(node) === 'ready' ? 'inSync' : 'unfit';
+  if (replicaFailoverReadiness(node) !== 'ready') return 'unfit';
+  return isMajorityLost ? 'noMajority' : 'inSync';
 }
 
 /** Members in the order of the set's configuration, so that nothing moves without a reason. */

@@ -46,6 +46,8 @@ export const courseContract = {
     'read',
     z.strictObject({ session: session.optional(), language, withNotes: z.boolean().default(false) }),
   ),
+  /** A PDF of an exam for paper, with its answer key. Each call draws other questions. */
+  'course.exam': defineRpcCall<ExportedDocument>()('read', z.strictObject({ language })),
   /** A PDF of the missed questions, to take home. */
   'course.missed': defineRpcCall<ExportedDocument>()('read', z.strictObject({ language })),
   /** Forgets the place, what was read and all answers. Attempts at exercises stay. */

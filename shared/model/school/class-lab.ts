@@ -58,6 +58,8 @@ export interface ClassLabState {
   readonly profile: Profile | null;
   readonly servers: readonly ClassLabServer[];
   readonly snapshots: readonly ClassLabSnapshot[];
+  /** When its faults were last all undone or over. */
+  readonly undoneMs?: number;
   /** Hidden faults are not among them. */
   readonly faults: readonly ActiveFault[];
   readonly scenario: FaultScenarioState | null;

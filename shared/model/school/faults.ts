@@ -50,6 +50,7 @@ export interface FaultScenarioState {
   readonly id: string;
   readonly seed: number;
   readonly startedMs: number;
+  readonly isRevealed?: boolean;
 }
 
 /** Of these, `seed` picks one server. */

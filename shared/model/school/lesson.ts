@@ -1,7 +1,7 @@
 // What stands between the paragraphs of a lesson: examples that run on the class lab, and pictures.
 
 import type { Wording } from '../../text.ts';
-import type { LabTopologyName } from './class-lab.ts';
+import type { ClassLabState, LabTopologyName } from './class-lab.ts';
 
 export const LESSON_EXAMPLE_KINDS = ['redis', 'mongosh', 'shell', 'nginx', 'js', 'file'] as const;
 export type LessonExampleKind = (typeof LESSON_EXAMPLE_KINDS)[number];
@@ -22,6 +22,8 @@ export interface LessonCodeExample {
   /** What a lab on the ports of the course answered. */
   readonly recorded: string | null;
   readonly shape: LabTopologyName;
+  /** All shapes that have the servers which it needs. */
+  readonly shapes: readonly LabTopologyName[];
   /** Those of the course, for a reader without a lab. */
   readonly addresses: ServerAddresses;
   readonly hasButton: boolean;
@@ -35,6 +37,12 @@ export interface LessonExampleResult {
   /** Those that it used. */
   readonly addresses: ServerAddresses;
 }
+
+/** The shape of the running lab, if the example can run on it. */
+export const shapeToRunExample = (
+  { shapes }: LessonCodeExample,
+  { status, shape }: Pick<ClassLabState, 'status' | 'shape'>,
+): LabTopologyName | undefined => shapes.find((each) => status === 'ready' && each === shape);
 
 /** The answer of a prompt repeats what was typed, so it takes the place of the code. */
 export const isReplTranscriptExample = ({ kind }: LessonCodeExample): boolean => kind === 'redis' || kind === 'mongosh';

@@ -29,8 +29,9 @@ test('a trainer builds the lab, kills a server, reveals a scenario, and sees an 
     await press('Reveal the cause');
     await expect(page.getByRole('dialog')).toContainText('The machine of a Redis primary hung.');
     await page.keyboard.press('Escape');
+    await expect(page.getByText('Its cause is revealed.')).toBeVisible();
     await press('Undo all');
-    await expect(page.getByText('Its faults are hidden.')).toBeHidden();
+    await expect(page.getByText('Its cause is revealed.')).toBeHidden();
 
     await unfold(page, 'Three primaries');
     await press('Break: Three primaries');

@@ -221,7 +221,9 @@ test('a scenario shows no cause until it is revealed, and is still told after it
   const told = await app.call('classLab.reveal', {});
   assert.match(told.scenario!.story.en, /NOREPLICAS/);
   assert.equal((await now()).faults[0]?.id, 'wrong-setting:redis-1');
+  assert.deepEqual([hidden.scenario?.isRevealed, (await now()).scenario?.isRevealed], [false, true]);
   await app.call('classLab.undo', {});
+  assert.ok((await now()).undoneMs! > hidden.undoneMs!);
   assert.deepEqual([(await now()).scenario, await write()], [null, 'OK']);
   assert.deepEqual(await app.call('classLab.reveal', {}), told);
 });

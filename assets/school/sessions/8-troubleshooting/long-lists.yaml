@@ -46,6 +46,7 @@ pictures:
         parts: [{ size: 10 }, { size: 2, say: { en: Page, ar: الصفحة }, tone: good }]
 examples:
   skip-or-range:
+    lab: platform # the smaller shapes have too few orders
     mongosh: |
       function keysExamined(cursor) {
         const page = cursor.sort({ orderNumber: 1 }).limit(20)

@@ -59,6 +59,7 @@ pictures:
           - { size: 20, say: { en: Read and discarded, ar: قُرئت ثم أُهملت }, tone: bad }
 examples:
   explain:
+    lab: platform # the smaller shapes have too few orders
     mongosh: |
       function cost(cursor) {
         const stats = cursor.explain('executionStats').executionStats

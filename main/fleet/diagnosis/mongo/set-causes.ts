@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn, type CureStep, type SplitSide } from '../../../../shared/model/health.ts';
-import { acknowledgesWrites, isElectable, mongoFigure } from '../../../../shared/model/mongo.ts';
+import { acknowledgesWrites, isElectable, mongoFigure, syncSourcesOf } from '../../../../shared/model/mongo.ts';
 import { joinWordings, someOf } from '../../../../shared/text.ts';
 import { engineTextToWording } from '../../../../shared/texts/say-server.ts';
 import { engineText } from '../../../../shared/texts/texts.ts';
@@ -191,6 +191,9 @@ export const slowOplogFetch = onEachMember('mongo.slow-fetch', 'attention', (vie
   const source = members.find(({ host }) => host === own?.syncSourceHost);
   if (!view.hasAppliedAll || !member || member.delaySeconds > 0 || !source?.isUp) return null;
   if (acknowledgesWrites(member, mongoFigure(evidence.state.mongoFigures[member.key], 'lagMs'))) return null;
+  // A locked member fetches nothing and passes nothing on, however fast the network is.
+  if ([member, ...syncSourcesOf(evidence.state.mongoMembers, member.key)].some((each) => each.isFsyncLocked))
+    return null;
   const target = source.host;
   return {
     values: { target, pingMs: source.pingMs ?? 0 },

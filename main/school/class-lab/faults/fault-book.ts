@@ -71,6 +71,8 @@ const IN_THE_WAY = ['network', 'outage', 'process', 'access'];
 export class ActiveFaultRegistry {
   readonly #platform: LabPlatform;
   readonly #entries = new Map<string, Entry>();
+  #wasBroken = false;
+  #undoneMs = 0;
 
   constructor(platform: LabPlatform) {
     this.#platform = platform;
@@ -85,6 +87,14 @@ export class ActiveFaultRegistry {
     return [...this.#entries.values()]
       .filter(({ isHidden, made }) => !isHidden && made.isOver?.() !== true)
       .map(({ active }) => active);
+  }
+
+  /** When the last fault ended. One may end without an undo, such as a crash by a start, which only a look can tell. */
+  undoneMs(): number {
+    const isBroken = [...this.#entries.values()].some(({ made }) => made.isOver?.() !== true);
+    if (this.#wasBroken && !isBroken) this.#undoneMs = Date.now();
+    this.#wasBroken = isBroken;
+    return this.#undoneMs;
   }
 
   reveal(): void {
@@ -118,6 +128,7 @@ export class ActiveFaultRegistry {
       throw failure('faults.not-undone', id, cause);
     });
     this.#entries.delete(id);
+    this.#wasBroken = true; // an undo may restart servers, also that of a fault which was over
   }
 
   /** Ends the clients of every fault and the partitions of outages, and leaves the servers as they are. */

@@ -26,6 +26,7 @@ export function labFaultsModule(platform: LabPlatform) {
   const book = new ActiveFaultRegistry(platform);
   let running: FaultScenarioState | null = null;
   let secret: Secret = { scenario: null, faults: [], missed: [] };
+  let revealed: FaultScenarioState | null = null;
   const coming = new Map<FaultScenarioStep, NodeJS.Timeout>();
   let last: Promise<unknown> = Promise.resolve();
 
@@ -101,6 +102,7 @@ export function labFaultsModule(platform: LabPlatform) {
   function reveal(): RevealedFault {
     callOff();
     book.reveal();
+    revealed = running;
     const { scenario, faults, missed } = secret;
     return {
       scenario: scenario && {
@@ -128,7 +130,11 @@ export function labFaultsModule(platform: LabPlatform) {
       /** Hidden and repaired ones too: for checks that must know which server was hit. No call of a page leads here. */
       all: async () => book.all(),
     },
-    state: () => ({ faults: book.shown(), scenario: running }),
+    state: () => ({
+      faults: book.shown(),
+      undoneMs: book.undoneMs(),
+      scenario: running && { ...running, isRevealed: running === revealed },
+    }),
     beforeSnapshot: async () => void (await inTurn(undoAll)),
     beforeTeardown: async () => callOff(),
   } satisfies ClassLabModule;

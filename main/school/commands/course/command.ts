@@ -8,8 +8,10 @@ import {
   COURSE_STAGES,
   completedCourseStages,
   type AskedQuizQuestion,
+  type StudySection,
 } from '../../../../shared/model/school/course.ts';
 import { isReplTranscriptExample, fillAddressPlaceholders } from '../../../../shared/model/school/lesson.ts';
+import { inBothLanguages } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { TerminalRenderer } from '../../../terminal/draw.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
@@ -20,6 +22,7 @@ import { formatTable } from '../../../terminal/table.ts';
 import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
 import { parseInteger } from '../../../../shared/input/numbers.ts';
+import { lessonSectionMarkdown } from '../../course/section-markdown.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -97,7 +100,8 @@ function addReading(course: Command): void {
     async read({ app }, _, [word]) {
       const session = sessionOf(word);
       await app.call('course.finish', { session, stage: 'text' });
-      return (await app.call('course.sessions', {}))[session - 1]!;
+      const read = (await app.call('course.sessions', {}))[session - 1]!;
+      return { ...read, sections: read.sections.map(withExampleIds), study: read.study.map(withExampleIds) };
     },
     lines: ({ title, goal, sections, study, review }, { language }) => [
       `# ${title[language]}`,
@@ -114,6 +118,11 @@ function addReading(course: Command): void {
     ],
   });
 }
+
+const withExampleIds = (section: StudySection): StudySection => ({
+  ...section,
+  text: inBothLanguages((language) => lessonSectionMarkdown(section, language, { withIds: true })),
+});
 
 function addRunning(course: Command): void {
   addView(course, {

@@ -1,6 +1,6 @@
 // An example as the reader gets it, and what its answer must be like.
 
-import type { LabTopologyName } from '../../../../shared/model/school/class-lab.ts';
+import { LAB_TOPOLOGY_NAMES, type LabTopologyName } from '../../../../shared/model/school/class-lab.ts';
 import {
   LESSON_EXAMPLE_KINDS,
   type ServerAddresses,
@@ -8,7 +8,7 @@ import {
 } from '../../../../shared/model/school/lesson.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
 import { defaultClassLabPorts } from '../../class-lab/servers/ports.ts';
-import { labServerNames, LAB_REPLICA_SET_NAME, CLASS_LAB_TOPOLOGIES } from '../../class-lab/shapes.ts';
+import { asksForLogins, labServerNames, LAB_REPLICA_SET_NAME, CLASS_LAB_TOPOLOGIES } from '../../class-lab/shapes.ts';
 import type { LessonExampleFile } from '../format.ts';
 
 export interface LoadedLessonExample {
@@ -40,10 +40,28 @@ export function buildLessonExample(
     commands: file.then ?? null,
     recorded: recorded ?? null,
     shape,
+    shapes: file.lab ? [file.lab] : shapesThatRun(file, usual),
     addresses: courseAddresses(shape),
     hasButton: file.button && kind !== 'file',
   };
   return { shown, file };
+}
+
+/** Another shape will do if it has the same kind of Redis and MongoDB, as far as the example uses them. */
+function shapesThatRun(file: LessonExampleFile, usual: LabTopologyName): readonly LabTopologyName[] {
+  const text = [...LESSON_EXAMPLE_KINDS.map((kind) => file[kind]), file.then, file.tidy].join('\n');
+  if (file.nginx || /\{\{(?:app|nginx)|\bmarsad\b/.test(text)) return [usual];
+  const usesRedis = file.redis !== undefined || /\bredis\b/.test(text);
+  const usesMongo = file.mongosh !== undefined || /\bmongo|\b(?:db|client)\./.test(text);
+  const own = CLASS_LAB_TOPOLOGIES[usual];
+  return LAB_TOPOLOGY_NAMES.filter((name) => {
+    const { redis, mongo } = CLASS_LAB_TOPOLOGIES[name];
+    return (
+      !asksForLogins(CLASS_LAB_TOPOLOGIES[name]) &&
+      (!usesRedis || (redis?.mode === own.redis?.mode && (redis?.nodes ?? 0) >= (own.redis?.nodes ?? 0))) &&
+      (!usesMongo || (mongo?.mode === own.mongo?.mode && mongo?.members === own.mongo?.members))
+    );
+  });
 }
 
 export function lessonExampleHeading(

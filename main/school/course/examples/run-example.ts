@@ -5,6 +5,7 @@ import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts
 import {
   ADDRESS_PLACEHOLDER_PATTERN,
   fillAddressPlaceholders,
+  shapeToRunExample,
   type ServerAddresses,
   type LessonExampleResult,
 } from '../../../../shared/model/school/lesson.ts';
@@ -27,14 +28,17 @@ export interface CheckedExampleRun extends LessonExampleResult {
   readonly unmet: readonly string[];
 }
 
+function needsLab(shape: string): never {
+  throw appError('blocked', 'course.needs-lab', { shape });
+}
+
 export async function runLessonExample(
   example: LoadedLessonExample,
   lab: ClassLabState,
   cancelled?: AbortSignal,
 ): Promise<CheckedExampleRun> {
   const { shown, file } = example;
-  const { shape } = shown;
-  if (lab.status !== 'ready' || lab.shape !== shape) throw appError('blocked', 'course.needs-lab', { shape });
+  const shape = shapeToRunExample(shown, lab) ?? needsLab(shown.shape);
   const addresses: ServerAddresses = {
     ...Object.fromEntries(lab.servers.map(({ name, address }) => [name, address])),
     listen: `127.0.0.1:${(await freePorts(1))[0]}`,

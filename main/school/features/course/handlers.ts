@@ -1,5 +1,6 @@
 // Answers the contract of the course from the shipped files, and from one file that says how far the trainee has come.
 
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
@@ -8,7 +9,7 @@ import type { ExportedDocument } from '../../../../shared/model/run.ts';
 import type { Language } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { Handlers } from '../../../kit/handlers.ts';
-import { buildCourseHandout, missedQuestionsHandout, type CourseHandout } from '../../course/handouts.ts';
+import { buildCourseHandout, examPaper, missedQuestionsHandout, type CourseHandout } from '../../course/handouts.ts';
 import {
   CourseProgressRecord,
   missedQuizQuestions,
@@ -67,6 +68,10 @@ export function courseHandlers({ host, classLab, clock, reportFile }: CourseServ
       const { exercises } = await listExercises(host.paths.settings);
       const name = `${session === undefined ? 'course' : `session-${session}`}${withNotes ? '-notes' : ''}`;
       return pdfOf(buildCourseHandout(sessions, { language, withNotes, exercises }), name, language);
+    },
+    async 'course.exam'({ language }) {
+      const seed = randomInt(1000, 10_000);
+      return pdfOf(examPaper(await readExamQuestions(), seed, language), `exam-${seed}`, language);
     },
     async 'course.missed'({ language }) {
       const missed = new Set(missedQuizQuestions(await file.read()).map(({ questionId }) => questionId));

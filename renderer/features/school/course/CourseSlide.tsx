@@ -86,13 +86,22 @@ function ReviewSlide({
 /** Below the least, a class could not read it, and the frame scrolls instead. The most is for a frame of 1,000 pixels. */
 const ZOOM = { least: 0.9, most: 1.6, steps: 6 };
 
+const isUnderWay = ({ playState, effect }: Animation): boolean =>
+  playState === 'running' && effect?.getTiming().iterations !== Infinity;
+
 /** Enlarges what is made of text and boxes until it fills the frame, and again when either changes. */
 function Fitted({ label, children }: { readonly label: string; readonly children: ReactNode }) {
   const frame = useRef<HTMLDivElement>(null);
   const content = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const [outer, inner] = [frame.current!, content.current!];
+    let request = 0;
     const fit = (): void => {
+      // A card that glides to its place reaches beyond the frame at every size.
+      if (inner.getAnimations({ subtree: true }).some(isUnderWay)) {
+        request = requestAnimationFrame(fit);
+        return;
+      }
       let [fits, exceeds] = [ZOOM.least, Math.max(ZOOM.most, (ZOOM.most * outer.offsetWidth) / 1000)];
       for (let step = 0; step < ZOOM.steps; step += 1) {
         const tried = (fits + exceeds) / 2;
@@ -104,7 +113,6 @@ function Fitted({ label, children }: { readonly label: string; readonly children
     };
     fit();
     // In the next frame: a change of size within the observer's own call is reported as an error.
-    let request = 0;
     const observer = new ResizeObserver(() => {
       cancelAnimationFrame(request);
       request = requestAnimationFrame(fit);
@@ -117,7 +125,7 @@ function Fitted({ label, children }: { readonly label: string; readonly children
     };
   }, []);
   return (
-    <Scrollable frame={frame} label={label} className="stack min-h-0 overflow-auto">
+    <Scrollable frame={frame} label={label} className="@container/figure stack min-h-0 overflow-auto">
       <div ref={content} className="flex-none my-auto p-2 text-[15px]">
         {children}
       </div>

@@ -6,6 +6,7 @@ import type { AppError } from '../../../../shared/errors.ts';
 import {
   isReplTranscriptExample,
   fillAddressPlaceholders,
+  shapeToRunExample,
   type LessonCodeExample,
   type LessonExampleResult,
 } from '../../../../shared/model/school/lesson.ts';
@@ -15,6 +16,7 @@ import { call, toAppError } from '../../../rpc/connection.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { useWords } from '../../../words/words.ts';
 import { StartLabPrompt } from '../diagram/LabDiagram.tsx';
+import labEn from '../lab/en.json';
 import en from './en.json';
 
 export interface LessonExampleProps {
@@ -29,13 +31,14 @@ const ONE_COLUMN_LINES = 13;
 
 export function LessonExample({ session, example, isPresented }: LessonExampleProps) {
   const t = useWords(en);
+  const tLab = useWords(labEn);
   const { id, shape, heading, code, commands, recorded, hasButton } = example;
   const lab = useStream('classLab.watch', {}).data;
   const [run, setRun] = useState<LessonExampleResult>();
   const [error, setError] = useState<AppError>();
   const [isPending, setPending] = useState(false);
   const [wasPressed, setPressed] = useState(false);
-  const hasLab = lab?.status === 'ready' && lab.shape === shape;
+  const hasLab = lab !== undefined && shapeToRunExample(example, lab) !== undefined;
   const press = (): void => {
     setPressed(true);
     if (!hasLab) return;
@@ -55,9 +58,15 @@ export function LessonExample({ session, example, isPresented }: LessonExamplePr
     .filter((text) => text !== null)
     .join('\n')
     .split('\n').length;
-  const standing = run ? (run.isExpected ? 'live' : 'differs') : hasButton ? 'recorded' : 'shown';
+  const isRefused = wasPressed && lab !== undefined && !hasLab;
+  const unrun = isRefused ? 'notRun' : hasButton ? 'recorded' : 'shown';
+  const standing = run ? (run.isExpected ? 'live' : 'differs') : unrun;
   return (
-    <div className="stack border border-line rounded-small bg-raised" role="group" aria-label={t('example', { id })}>
+    <div
+      className="stack border border-line rounded-small bg-raised"
+      role="group"
+      aria-label={t('example', { heading: fill(heading) })}
+    >
       <div className="row gap-6 ps-12 pe-4 py-4 border-b border-line">
         <div className="flex-1 min-w-0 text-[0.85em] text-muted wrap-anywhere">
           <code>{run?.heading ?? fill(heading)}</code>
@@ -74,7 +83,7 @@ export function LessonExample({ session, example, isPresented }: LessonExamplePr
         dir="ltr"
         className={
           isPresented && lineCount > ONE_COLUMN_LINES
-            ? 'min-[1360px]:min-w-920 columns-2 gap-0 [column-rule:1px_solid_var(--line)]'
+            ? '@min-[1100px]/figure:min-w-920 columns-2 gap-0 [column-rule:1px_solid_var(--line)]'
             : undefined
         }
       >
@@ -98,12 +107,14 @@ export function LessonExample({ session, example, isPresented }: LessonExamplePr
           </div>
         )}
       </div>
-      {(error || (wasPressed && lab && !hasLab)) && (
+      {(error || isRefused) && (
         <div
           className={`border-t border-line text-body ${isPresented ? 'row flex-wrap gap-x-12 px-12 py-4' : 'stack gap-8 p-12'}`}
         >
           {error && <ErrorNote error={error} />}
-          {lab && !hasLab && <StartLabPrompt lab={lab} shape={shape} why={t('example.needsLab', { shape })} />}
+          {lab && !hasLab && (
+            <StartLabPrompt lab={lab} shape={shape} why={t('example.needsLab', { shape: tLab(`shape.${shape}`) })} />
+          )}
         </div>
       )}
     </div>

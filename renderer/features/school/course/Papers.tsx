@@ -21,10 +21,17 @@ export function HandoutMenu(which: { readonly session?: number }) {
     icon: <FileType size={14} aria-hidden />,
     onAction: () => call('course.handout', { ...which, language, withNotes }).then(downloadDocument, showErrorToast),
   });
+  const exam = (language: Language): MenuAction => ({
+    id: `exam ${language}`,
+    label: t(`handout.exam.${language}`),
+    icon: <FileType size={14} aria-hidden />,
+    onAction: () => call('course.exam', { language }).then(downloadDocument, showErrorToast),
+  });
+  const exams = which.session === undefined ? [exam('en'), exam('ar')] : [];
   return (
     <MenuButton
       label={t(which.session === undefined ? 'handouts' : 'handout')}
-      actions={[action('en', false), action('ar', false), action('en', true), action('ar', true)]}
+      actions={[action('en', false), action('ar', false), action('en', true), action('ar', true), ...exams]}
     />
   );
 }

@@ -39,7 +39,7 @@ export function FaultScenariosPanel({ lab, scenarios }: ScenariosProps) {
           <p className="small">
             {t('scenario.seed', { seed: String(lab.scenario.seed) })} · <RelativeTime atMs={lab.scenario.startedMs} />
           </p>
-          <p className="small">{t('scenario.running')}</p>
+          <p className="small">{t(lab.scenario.isRevealed ? 'scenario.revealed' : 'scenario.running')}</p>
         </div>
       ) : (
         <ScenarioChoice
