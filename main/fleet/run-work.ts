@@ -15,6 +15,8 @@ export interface RunTopologyChanges {
   readonly restoredMs?: number;
   /** When a lab last undid its own faults, which explain the changes of primary until then. */
   readonly labUndoneMs?: number | undefined;
+  /** True for a collection whose drop is a lab's own tidying. */
+  readonly isScratch?: (namespace: string) => boolean;
   /** The runs that may have deleted data or changed a primary. */
   readonly changing?: readonly Pick<RunSummary, 'startedMs' | 'endedMs'>[];
   /** Runs that have begun a change, and neither finished it nor cleaned up. */

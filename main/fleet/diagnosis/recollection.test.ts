@@ -19,3 +19,16 @@ test('the undo of a lab explains the elections before it, but no later one and n
   assert.deepEqual(keptAfter(), events);
   assert.deepEqual(keptAfter(state.clock.atMs - 20_000), events.slice(1));
 });
+
+test('a drop is no loss if it took only scratch collections of a lab', () => {
+  const state = withMongo();
+  const { atMs } = state.clock;
+  const drop = (names?: string[]) => ({ area: 'mongo', kind: 'dropped', fromMs: atMs, atMs, names });
+  const events = [drop(['shop.lesson_stock']), drop(['shop.lesson_stock', 'shop.orders']), drop()];
+  const { tallyEvents } = new Recollection({
+    lifetime: { add() {} },
+    memory: { outsidersOf: () => [], dismissed: () => ({}), events: () => events, shared: () => undefined },
+    work: () => ({ isScratch: (name: string) => name.includes('.lesson_') }),
+  }).addTo(state);
+  assert.deepEqual(tallyEvents, events.slice(1));
+});

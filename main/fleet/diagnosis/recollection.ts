@@ -141,7 +141,7 @@ export class Recollection {
   addTo(state: FleetState, views?: ServerViews): FleetState {
     const { memory, work, report } = this.#sources;
     if (memory === undefined) return state;
-    const { removed = [], restoredMs = 0, changing = [], labUndoneMs } = work?.() ?? {};
+    const { removed = [], restoredMs = 0, changing = [], labUndoneMs, isScratch } = work?.() ?? {};
     const outsiders = memory.outsidersOf(state, removed);
     const outside = views?.outside;
     for (const each of outsiders)
@@ -153,7 +153,7 @@ export class Recollection {
     const tallyEvents = memory
       .events()
       .filter(
-        ({ area, kind, fromMs, atMs }) =>
+        ({ area, kind, names, fromMs, atMs }) =>
           atMs >
             Math.max(
               nowMs - EVENT_SHOWN_MS,
@@ -161,6 +161,7 @@ export class Recollection {
               memory.dismissed()[`${area}.${kind === 'cursors-lost' ? kind : 'data-deleted'}`] ?? 0,
             ) &&
           !(kind === 'new-primary' && labUndoneMs && labUndoneMs + POLL_MS >= fromMs) &&
+          !(kind === 'dropped' && isScratch && names?.every(isScratch)) &&
           !changing.some(({ startedMs, endedMs }) => startedMs <= atMs && (endedMs ?? nowMs) + POLL_MS >= fromMs),
       );
     return {

@@ -14,6 +14,8 @@ export interface LabProfileSource {
   mayLackBackups?(profile: Profile): boolean;
   /** When the faults that the lab itself had made were last undone. */
   undoneMs?(profileId: string): number | undefined;
+  /** True for a collection that the lab creates and drops itself, such as that of a lesson's example. */
+  isScratch?(profileId: string, namespace: string): boolean;
   onChange(listener: () => void): () => void;
 }
 
@@ -25,6 +27,7 @@ export function mergeLabProfileSources(...labs: readonly LabProfileSource[]): La
     awaited: () => labs.flatMap((lab) => lab.awaited?.() ?? [])[0] ?? null,
     mayLackBackups: (profile) => labs.some((lab) => lab.mayLackBackups?.(profile)),
     undoneMs: (profileId) => labs.flatMap((lab) => lab.undoneMs?.(profileId) ?? [])[0],
+    isScratch: (profileId, namespace) => labs.some((lab) => lab.isScratch?.(profileId, namespace)),
     onChange(listener) {
       const stops = labs.map((lab) => lab.onChange(listener));
       return () => stops.forEach((stop) => stop());

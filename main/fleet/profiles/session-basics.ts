@@ -62,7 +62,11 @@ export function commonSessionOptionsFactory(
     proofDays: () => settings.get().proofDays,
     mayLackBackups: options.lab.mayLackBackups?.(one) ?? false,
     isBackupRunning: () => isBackupRunning(one.id),
-    work: () => ({ ...workOf(one.id), labUndoneMs: options.lab.undoneMs?.(one.id) }),
+    work: () => ({
+      ...workOf(one.id),
+      labUndoneMs: options.lab.undoneMs?.(one.id),
+      isScratch: (namespace: string) => options.lab.isScratch?.(one.id, namespace) === true,
+    }),
     schedules: () => schedulesOf(find(one.id) ?? one),
     scheduledBackups: () => options.scheduledBackupsOf?.(one) ?? [],
     dataMarks: async () => (await options.dataMarksOf?.(one.id)) ?? [],

@@ -19,6 +19,7 @@ export function asManagedLab(lab: ClassLab): ManagedLab {
     mayLackBackups: ({ id, environment }) => id === CLASS_LAB_PROFILE && environment === 'lab',
     builtMs: (profileId) => (profileId === CLASS_LAB_PROFILE ? now().builtMs : null),
     undoneMs: (profileId) => (profileId === CLASS_LAB_PROFILE ? now().undoneMs : undefined),
+    isScratch: (profileId, namespace) => profileId === CLASS_LAB_PROFILE && namespace.includes('.lesson_'),
     controlOf: ({ id }) => (id === CLASS_LAB_PROFILE && now().shape === 'single' ? labControl(lab) : undefined),
     onChange(listener) {
       let known = [now().profile, awaited()];

@@ -83,7 +83,7 @@ export function LessonExample({ session, example, isPresented }: LessonExamplePr
         dir="ltr"
         className={
           isPresented && lineCount > ONE_COLUMN_LINES
-            ? '@min-[1100px]/figure:min-w-920 columns-2 gap-0 [column-rule:1px_solid_var(--line)]'
+            ? '@min-[1260px]/figure:min-w-920 columns-2 gap-0 [column-rule:1px_solid_var(--line)]'
             : undefined
         }
       >

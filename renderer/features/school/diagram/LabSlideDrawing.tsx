@@ -91,7 +91,7 @@ function ReadServers({ view, servers, fleet }: LiveServersProps & { readonly fle
       {/* The cards are links to an inspector, which a slide does not have. */}
       <div
         ref={picture}
-        className={`relative flex items-center gap-16 [&_a]:cursor-default ${view === 'replica-set' ? '' : '@min-[1100px]/figure:min-w-840'}`}
+        className={`relative flex items-center gap-16 [&_a]:cursor-default ${view === 'replica-set' ? '' : '@min-[1260px]/figure:min-w-840'}`}
         onClickCapture={(event) => event.preventDefault()}
       >
         {view === 'slots' && <SlotSquare shards={shards} />}
