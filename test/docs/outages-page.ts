@@ -79,7 +79,7 @@ These checks have limits:
 
 Marsad remembers the servers of a connection across restarts. One that has left the topology is asked for another day, and is a problem while it
 responds, unless a runbook removed it. A former Redis primary stays on the Overview until it follows the new one. If it is gone for good, press
-**Forget this server**, or run the \`marsad fleet --dismiss\` command that the board prints.
+**Forget this server**, or run the \`marsad fleet --dismiss\` command that the Overview prints.
 
 ## Deleted or overwritten data
 
