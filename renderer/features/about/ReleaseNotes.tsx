@@ -21,8 +21,8 @@ export function ReleaseNotes() {
           <Fold key={title} title={t('notes', { version: title })}>
             <div className="stack gap-10">
               <Markdown>{lead}</Markdown>
-              {sections.map((section) => (
-                <Disclosure key={section.title} summary={section.title}>
+              {sections.map((section, index) => (
+                <Disclosure key={section.title} summary={section.title} isOpen={index === 0}>
                   <Markdown>{section.text}</Markdown>
                 </Disclosure>
               ))}
