@@ -68,7 +68,7 @@ test('retention removes expired and unfinished backups, and keeps the last prove
   assert.match(sentences(plan), /in no other store, so this restore point is lost/);
   assert.match(sentences(plan), /older than 7 days/);
   assert.match(sentences(plan), /Restore points permanently lost: 2/);
-  assert.match(sentences(plan), new RegExp(`${ids.get(20)} has expired but stays in here: .* proven`));
+  assert.match(sentences(plan), new RegExp(`${ids.get(20)} has expired but stays in here: .* tested`));
 
   assertDone(await bench.run('backup.retain'));
   const left = [ids.get(0), ids.get(5), ids.get(20)];
@@ -119,7 +119,7 @@ test('retention processes only the stores that have a policy', async () => {
     );
   }
   await assert.rejects(bench.engine.plan('bench', 'backup.retain', { store: 'archive' }), {
-    message: /archive keeps everything/,
+    message: /“archive” keeps everything/,
   });
 });
 

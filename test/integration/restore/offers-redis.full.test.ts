@@ -57,7 +57,7 @@ test('a flush from before a restart is reverted, and the history of a key reache
 
   const history = await operator.read('backups', 'history', '--key', 'a');
   assert.match(history, /are not saved[^]*SET[^]*FLUSHALL/);
-  assertExit(await operator.follow(await operator.read('backups', 'timeline'), /backup\.revert/), 7);
+  assertExit(await operator.follow(await operator.read('backups', 'timeline'), /backup\.revert/));
   assert.deepEqual(await redis.mget('a', 'b', 'c'), ['new', '2', null]);
 });
 

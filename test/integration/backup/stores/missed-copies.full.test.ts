@@ -89,7 +89,7 @@ test('the hold ends after 30 days, and the hole is named for as long as the stor
   for (const lost of missed.slice(0, 2)) {
     clock.advance(2.1 * DAY_MS);
     const { code, stdout, stderr } = await machine.run('backup.retain');
-    assert.deepEqual([code, (stdout + stderr).includes(`far never got ${lost}`)], [7, true]);
+    assert.deepEqual([code, (stdout + stderr).includes(`“far” never got ${lost}`)], [7, true]);
   }
   mount();
   const last = await machine.take('store=all');
