@@ -119,7 +119,7 @@ function addReading(course: Command): void {
   });
 }
 
-const withExampleIds = (section: StudySection): StudySection => ({
+const withExampleIds = <Section extends StudySection>(section: Section): Section => ({
   ...section,
   text: inBothLanguages((language) => lessonSectionMarkdown(section, language, { withIds: true })),
 });
