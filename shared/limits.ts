@@ -23,7 +23,7 @@ export const LIMIT_VALUES = {
 
   // Backup and restore of MongoDB
   /** A batch is so large that the round trip counts little, and so small that it stays in the processor's cache. */
-  cursorBatchBytes: [MIB, 2 * KIB],
+  cursorBatchBytes: [2 * MIB, 2 * KIB],
   /** Reading by _id costs a server twice as much as reading in storage order. It pays where several cursors read, or reading again would take long. */
   idRangeBytes: [256 * MIB, 256 * KIB],
   /** A server accepts 100,000 documents and 48 MB at once; the last document adds at most 16 MB. */

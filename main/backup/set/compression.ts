@@ -2,7 +2,16 @@
 // as one stream.
 
 import { promisify } from 'node:util';
-import { constants, gunzip, gzipSync, zstdCompressSync, zstdDecompress } from 'node:zlib';
+import {
+  constants,
+  gunzip,
+  gunzipSync,
+  gzipSync,
+  zstdCompressSync,
+  zstdDecompress,
+  zstdDecompressSync,
+} from 'node:zlib';
+import { freeChunk } from '../../kit/garbage.ts';
 
 export const COMPRESSIONS = ['zstd', 'gzip', 'none'] as const;
 export type Compression = (typeof COMPRESSIONS)[number];
@@ -57,16 +66,30 @@ export function compressChunk(plain: Uint8Array, compression: Compression): Uint
   }
 }
 
+/** True if a chunk that was just packed unpacks to `plainBytes` bytes that have the checksum of the original. */
+export function decompressesWhole(packed: Uint8Array, compression: Compression, plainBytes: number): boolean {
+  if (compression === 'none') return true;
+  try {
+    const plain = (compression === 'zstd' ? zstdDecompressSync : gunzipSync)(packed, unpackLimits(plainBytes));
+    const { length } = plain;
+    freeChunk(plain);
+    return length === plainBytes;
+  } catch {
+    return false; // the verification unpacks this file again, and says what is wrong
+  }
+}
+
+function unpackLimits(expectedBytes: number) {
+  return { maxOutputLength: BACKUP_CHUNK_BYTES, chunkSize: pieceFor(Math.min(expectedBytes, BACKUP_CHUNK_BYTES)) };
+}
+
 /** Never returns more than a chunk holds, whatever the header claims. Throws what zlib throws. */
 export async function decompressChunk(
   packed: Buffer,
   compression: Compression,
   expectedBytes: number,
 ): Promise<Buffer> {
-  const limits = {
-    maxOutputLength: BACKUP_CHUNK_BYTES,
-    chunkSize: pieceFor(Math.min(expectedBytes, BACKUP_CHUNK_BYTES)),
-  };
+  const limits = unpackLimits(expectedBytes);
   switch (compression) {
     case 'zstd':
       return unpackZstd(packed, limits);

@@ -25,12 +25,12 @@ export interface BackupWriteContext {
   readonly room?: DiskSpaceGuard;
   /** About how many plain bytes the next file gets, if that is known. A bucket chooses the size of its parts by it. */
   readonly fileBytes?: number;
-  /** If it is given, the structure of each document is checked as it is written. It collects the SHA-256 of the files without a fault. */
+  /** If it is given, files of documents are checked as they are written. It collects the SHA-256 of those without a fault. */
   readonly validatedFiles?: Set<string>;
 }
 
 /** Receives, chunk by chunk and in order, the hash of the documents given to `addDocument`. */
-export type DocumentHashCallback = (lanes: ContentHashState, hasFault: boolean) => void;
+export type DocumentHashCallback = (lanes: ContentHashState | null, hasFault: boolean) => void;
 
 interface OpenFile {
   readonly path: string;
@@ -156,7 +156,7 @@ export class BackupFileWriter {
     const place = { index: this.#chunks, isLast };
     this.#chunks += 1;
     const documents = this.#onDocuments !== undefined && inChunk.to > inChunk.from ? inChunk : null;
-    const validates = this.#format.validatedFiles !== undefined;
+    const validates = this.#onDocuments !== undefined && this.#format.validatedFiles !== undefined;
     const job = pool.run({ kind: 'pack', slab, bytes, documents, validates, compression, place, seal: this.#seal });
     job.catch(() => undefined); // awaited in its turn
     this.#packing.push(job);
@@ -175,7 +175,7 @@ export class BackupFileWriter {
     this.#hash.update(stored);
     this.#sizeBytes += storedBytes;
     this.#stored.push([storedBytes, sha256]);
-    if (lanes) this.#onDocuments?.(lanes, hasFault);
+    this.#onDocuments?.(lanes, hasFault);
     await this.#format.room?.require(storedBytes);
     await this.#file.sink.write(stored);
     this.#format.pool.slabs.give(slab);

@@ -172,24 +172,32 @@ export async function* readStoredChunks(
 
 export type ChunkReadResult = { readonly stored: Buffer } & ({ readonly plain: Buffer } | { readonly fault: Wording });
 
-/** Makes the function that unpacks a chunk of this file, or names its fault. It never rejects. */
-export function createChunkDecoder({ path }: ManifestFileEntry, chunks: FileChunks, setSeal: BackupDataKey | null) {
+/** Makes the function that decrypts a chunk of this file and, by default, unpacks it, or names its fault. It never rejects. */
+export function createChunkDecoder(
+  { path }: ManifestFileEntry,
+  chunks: FileChunks,
+  setSeal: BackupDataKey | null,
+  { unpacks } = { unpacks: true },
+) {
   const seal = setSeal && deriveFileEncryptionKey(setSeal, path, Buffer.from(chunks.salt ?? '', 'hex'));
   return async (chunk: StoredChunk): Promise<ChunkReadResult> => {
     const { stored, fault } = chunk;
-    return { stored, ...(fault === undefined ? await plainOf(chunk, chunks, seal) : { fault }) };
+    return { stored, ...(fault === undefined ? await plainOf(chunk, chunks, seal, unpacks) : { fault }) };
   };
 }
 
-async function plainOf({ stored, place, where }: StoredChunk, chunks: FileChunks, seal: FileEncryptionKey | null) {
+async function plainOf(
+  { stored, place, where }: StoredChunk,
+  chunks: FileChunks,
+  seal: FileEncryptionKey | null,
+  unpacks: boolean,
+) {
   const { compression, plainBytes } = chunks;
   const expected = place.isLast ? plainBytes - place.index * BACKUP_CHUNK_BYTES : BACKUP_CHUNK_BYTES;
   try {
-    const plain = await decompressChunk(
-      seal === null ? stored : decryptChunk(stored, seal, place),
-      compression,
-      expected,
-    );
+    const packed = seal === null ? stored : decryptChunk(stored, seal, place);
+    if (!unpacks) return { plain: packed };
+    const plain = await decompressChunk(packed, compression, expected);
     if (plain.length === expected) return { plain };
     return { fault: errorPart('damage.chunk-size', { where, found: plain.length, written: expected }) };
   } catch (error) {

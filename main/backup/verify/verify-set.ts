@@ -35,7 +35,7 @@ export interface VerifyBackupOptions extends Pick<VerifyFileTask, 'isJustWritten
    * none.
    */
   readonly onlyBytesOf?: (file: ManifestFileEntry) => boolean;
-  /** The SHA-256 of the files whose documents this run checked as it wrote them. They are unpacked, but not parsed again. */
+  /** The SHA-256 of the files whose documents this run checked as it wrote them. They are neither unpacked nor parsed again. */
   readonly validatedFiles?: ReadonlySet<string>;
   readonly priority?: ThreadPriority;
   readonly signal: AbortSignal;

@@ -68,7 +68,10 @@ export async function verifyBackupChunks(
   if (size !== null) faults.push(size);
   const sum = task.isJustWritten ? null : createHash('sha256');
   let damagedChunks = 0;
-  const open = reader === null ? async (chunk: StoredChunk) => chunk : createChunkDecoder(file, chunks, seal);
+  const open =
+    task.content === null
+      ? async (chunk: StoredChunk) => chunk
+      : createChunkDecoder(file, chunks, seal, { unpacks: task.content !== 'validated' });
   const ahead = (): number => pool?.share ?? 1;
   for await (const chunk of mapAhead<StoredChunk, StoredChunk | ChunkReadResult>(
     readStoredChunks(pieces, chunks),
@@ -174,11 +177,10 @@ function contentReader(
 ): ContentReader | null {
   switch (content) {
     case null:
+    case 'validated':
       return null;
     case 'bson':
       return new BsonStreamVerifier(hash, pool);
-    case 'validated':
-      return { push: () => undefined, end: () => ({}) };
     case 'rdb': {
       const reader = new RdbReader(plainBytes === undefined ? {} : { totalBytes: plainBytes });
       return { push: (plain) => reader.push(plain), end: () => ({ rdb: reader.end() }) };

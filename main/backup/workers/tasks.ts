@@ -27,7 +27,7 @@ export type WorkerThreadTask =
       readonly bytes: number;
       /** Where the whole documents to hash lie, one after another. */
       readonly documents: { readonly from: number; readonly to: number } | null;
-      /** Their structure is checked as well. */
+      /** Their structure is checked as well, and that the chunk unpacks. */
       readonly validates: boolean;
       readonly compression: Compression;
       readonly place: ChunkPosition;
@@ -53,7 +53,7 @@ export interface VerifyFileTask {
   readonly isJustWritten?: boolean;
 }
 
-/** `validated`: documents whose structure was checked as they were written. Their chunks only have to unpack, with the right checksum. */
+/** `validated`: documents whose structure and packing were checked as they were written. Only their hashes and their seal are left to check. */
 export type BackupFileKind = 'bson' | 'validated' | 'rdb' | 'metadata';
 
 /** The state of a `ContentHash`. */
@@ -81,7 +81,7 @@ export interface EncodedBackupChunk {
   readonly sha256: string;
   /** The hash of the documents, if there were any. */
   readonly lanes: ContentHashState | null;
-  /** Their structure was checked, and one of them is damaged. */
+  /** The chunk was checked, and a document is damaged or the chunk does not unpack. */
   readonly hasFault: boolean;
 }
 

@@ -43,7 +43,7 @@ export class BsonFileWriter {
   static async create(format: BackupWriteContext, name: string): Promise<BsonFileWriter> {
     const writer = new BsonFileWriter(format);
     writer.#file = await BackupFileWriter.create(format, name, (lanes, hasFault) => {
-      writer.#hash.merge(lanes);
+      if (lanes) writer.#hash.merge(lanes);
       writer.#hasFault ||= hasFault;
     });
     return writer;

@@ -43,7 +43,7 @@ export interface ReadRawBatchesOptions {
 
 /** A cursor waits one round trip for each batch, so batches from far away are larger. The `cursors` of one collection share that memory. */
 export function batchBytesOf(client: MongoClient, cursors = 1): number {
-  return limits.cursorBatchBytes * (isFarAway(client) ? Math.min(4, 8 / cursors) : 1);
+  return limits.cursorBatchBytes * (isFarAway(client) ? Math.min(2, 4 / cursors) : 1);
 }
 
 /** Documents that make about one batch. */
