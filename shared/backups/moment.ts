@@ -7,6 +7,8 @@ import { normaliseTypedInput } from '../input/typed-text.ts';
 /** `1795178572.8`. Increments begin at 1: `<seconds>.0` is the moment before the first write of that second. */
 export type ClusterTime = string;
 
+export type ClusterTimeParts = readonly [seconds: number, increment: number];
+
 const MOMENT = /^(\d{1,10})\.(\d{1,10})$/;
 
 export function isClusterTime(text: string): boolean {
@@ -15,8 +17,8 @@ export function isClusterTime(text: string): boolean {
 
 /** Below 0: `a` is earlier. */
 export function compareClusterTimes(a: ClusterTime, b: ClusterTime): number {
-  const first = partsOf(a);
-  const second = partsOf(b);
+  const first = clusterTimeParts(a);
+  const second = clusterTimeParts(b);
   return first[0] - second[0] || first[1] - second[1];
 }
 
@@ -35,13 +37,13 @@ export function previousClusterTime(moment: ClusterTime): ClusterTime {
 }
 
 export function nextClusterTime(moment: ClusterTime): ClusterTime {
-  const [seconds, increment] = partsOf(moment);
+  const [seconds, increment] = clusterTimeParts(moment);
   return `${seconds}.${increment + 1}`;
 }
 
 /** To the second: that is what a cluster time knows of the clock. */
 export function clusterTimeToMs(moment: ClusterTime): number {
-  return partsOf(moment)[0] * 1000;
+  return clusterTimeParts(moment)[0] * 1000;
 }
 
 /** As engine and command line say it, to the second: `2026-11-20 14:32:00 UTC`. */
@@ -70,8 +72,8 @@ export function parseClusterTime(typed: string): ParseResult<ClusterTime> {
   return fault ? { fault } : { value: msToClusterTime(value) };
 }
 
-/** A replay compares each entry several times, so the digits are read without making strings of them. */
-function partsOf(moment: ClusterTime): readonly [number, number] {
+/** The digits are read without making strings of them, because whole logs are compared. */
+export function clusterTimeParts(moment: ClusterTime): ClusterTimeParts {
   const point = moment.indexOf('.');
   return [numberIn(moment, 0, point), numberIn(moment, point + 1, moment.length)];
 }

@@ -42,18 +42,18 @@ async function replayed(db: Db, write: () => Promise<unknown>, options: Partial<
   await write();
   const oplog = client.db('local').collection('oplog.rs');
   const written = await oplog.find<Buffer>({ ts: { $gt: operationTime } }, { raw: true }).toArray();
-  async function* entries(): AsyncGenerator<OplogEntry> {
+  async function* pages() {
     for (const bytes of written) {
       const lent = Buffer.from(bytes);
-      yield new OplogEntry(lent);
+      yield [new OplogEntry(lent)];
       lent.fill(0);
     }
   }
   const database = db.databaseName;
   const { collections } = await replayOplog({
     client,
-    entries: entries(),
-    survey: await surveyOplog(entries(), '0.0', counts),
+    pages: pages(),
+    survey: await surveyOplog(pages(), '0.0', counts),
     after: '0.0',
     collections: before.map((each) => ({
       database,

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { before, test } from 'node:test';
 import { Timestamp, type Document, type MongoClient } from 'mongodb';
-import { readOplogEntries } from '../../../main/backup/mongo/oplog/entries.ts';
+import { readOplogPages } from '../../../main/backup/mongo/oplog/entries.ts';
 import { replayOplog } from '../../../main/backup/mongo/oplog/replay.ts';
 import type { ReplayCheckpoint } from '../../../main/backup/mongo/oplog/replay-point.ts';
 import { surveyOplog } from '../../../main/backup/mongo/oplog/survey.ts';
@@ -104,7 +104,7 @@ async function replayInterrupted(
       .map(({ id }) => bench.catalogue.oplog.open(id)),
   );
   const after = (await bench.catalogue.manifestOf(base)).mongo!.clusterTime!;
-  const found = await surveyOplog(readOplogEntries(slices, upTo), after, new Map([[`${of}.${OF_SET.name}`, 3]]));
+  const found = await surveyOplog(readOplogPages(slices, upTo), after, new Map([[`${of}.${OF_SET.name}`, 3]]));
   let from: ReplayCheckpoint | null = null;
   const counts = { attempts: 0, anew: 0 };
   for (;;) {
@@ -123,7 +123,7 @@ async function replayInterrupted(
     try {
       const { collections } = await replayOplog({
         client,
-        entries: readOplogEntries(slices, upTo),
+        pages: readOplogPages(slices, upTo),
         survey: found,
         after,
         collections: [{ ...OF_SET, database: of, options: OPTIONS[of] }],

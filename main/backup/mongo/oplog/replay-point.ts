@@ -55,7 +55,7 @@ export class ReplayCheckpointer {
   readonly #options: ReplayCheckpointerOptions;
   #point: ClusterTime | null;
   /** The last entry that was taken. */
-  #at: ClusterTime;
+  #taken: { readonly at: ClusterTime };
   #operations: number;
   #sincePoint = 0;
   #toNote = limits.replayCheckpointCollections;
@@ -67,7 +67,7 @@ export class ReplayCheckpointer {
     const { from } = options;
     this.#options = options;
     this.#point = from?.at ?? null;
-    this.#at = from?.at ?? '0.0';
+    this.#taken = from ?? { at: '0.0' };
     this.#operations = from?.operations ?? 0;
     this.#areCollectionsChanged = from === null;
     this.#isRepeated = from !== null;
@@ -88,26 +88,27 @@ export class ReplayCheckpointer {
     this.#areCollectionsChanged = true;
   }
 
-  /** The whole entry was taken. */
-  async taken(at: ClusterTime): Promise<void> {
-    this.#at = at;
+  /** The whole entry was taken. True if a point must be noted now. */
+  taken(entry: { readonly at: ClusterTime }): boolean {
+    this.#taken = entry;
     // Every attempt must come to the same points, so only counts decide, never time.
     const least = limits.replayCheckpointOperations;
     const due = Math.min(16 * least, Math.max(least, 4 * (this.#operations - this.#sincePoint)));
-    if (this.#isWanted || this.#sincePoint >= due) await this.note();
+    return this.#isWanted || this.#sincePoint >= due;
   }
 
   /** Notes that an attempt can continue here. Does nothing if no entry was taken since: what follows may still have been applied before. */
   async note(): Promise<void> {
     this.#isWanted = false;
     await this.#options.flush();
-    if (this.#point === this.#at) return;
+    const { at } = this.#taken;
+    if (this.#point === at) return;
     const isListed = this.#areCollectionsChanged || this.#point === null;
     if (isListed && this.#options.collections.size > this.#toNote) return this.lose();
     const collections = isListed ? [...this.#options.collections.values()] : null;
     this.#toNote -= collections?.length ?? 0;
-    await this.#options.onPoint({ at: this.#at, operations: this.#operations, collections });
-    [this.#point, this.#sincePoint] = [this.#at, 0];
+    await this.#options.onPoint({ at, operations: this.#operations, collections });
+    [this.#point, this.#sincePoint] = [at, 0];
     [this.#areCollectionsChanged, this.#isRepeated] = [false, false];
   }
 

@@ -3,7 +3,7 @@
 // left out, and the rest goes on. On the way it notes points where another attempt can continue.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
+import { clusterTimeParts, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import { errorPart, type ErrorKey, appError } from '../../../kit/app-error.ts';
 import type { InternalNamespaces } from '../../../servers/mongo/own-names.ts';
 import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../../../servers/mongo/raw/insert-raw.ts';
@@ -14,6 +14,7 @@ import type { OplogWriteTarget } from './apply/lanes.ts';
 import { OplogApplyBatch } from './apply/operation-batch.ts';
 import { StagedCollections, type StagedCollectionsOptions } from './apply/staged-collections.ts';
 import { requireDocumentCounts } from './document-counts.ts';
+import type { OplogPages } from './entries.ts';
 import {
   applyCatalogueEdits,
   asAppliedByVersion,
@@ -25,6 +26,7 @@ import {
   decodeOplogEntry,
   unknownOperationError,
   type CatalogueChange,
+  type OplogOperation,
   type OplogWrite,
   type UnknownOperation,
 } from './model/decode.ts';
@@ -41,7 +43,7 @@ import {
 import type { OplogSurvey } from './survey.ts';
 
 export interface OplogReplayOptions extends StagedCollectionsOptions {
-  readonly entries: AsyncIterable<OplogEntry>;
+  readonly pages: OplogPages;
   readonly survey: OplogSurvey;
   /** The set holds everything up to this moment. */
   readonly after: ClusterTime;
@@ -76,9 +78,9 @@ export async function replayOplog(options: OplogReplayOptions): Promise<OplogRep
   const replaying = new Replaying(options);
   try {
     await replaying.begin();
-    for await (const entry of options.entries) {
+    for await (const page of options.pages) {
       options.signal.throwIfAborted();
-      await replaying.take(entry);
+      await replaying.take(page);
     }
     const collections = await replaying.end();
     return { collections, uncounted: await checkResult(options, collections) };
@@ -150,24 +152,23 @@ class Replaying {
     await this.#points.note();
   }
 
-  async take(entry: OplogEntry): Promise<void> {
+  async take(page: readonly OplogEntry[]): Promise<void> {
     const { after, survey, from } = this.#options;
-    if (from && compareClusterTimes(entry.at, from.at) <= 0) return;
-    const part = transactionPartOf(entry);
-    // The parts of a committed transaction are applied where they stand. Nobody else changes its documents in between.
-    if (part ? !survey.committed.has(part.id) : compareClusterTimes(entry.at, after) <= 0) return;
-    try {
-      for (const operation of decodeOplogEntry(entry)) {
-        if (operation.kind === 'write') await this.#write(operation);
-        else if (!this.#isWanted(operation.namespace)) continue;
-        else if (operation.kind === 'unknown') await this.#refuse(operation);
-        else await this.#change(operation, operation.raw !== entry);
+    const [inSet, applied] = [clusterTimeParts(after), from && clusterTimeParts(from.at)];
+    for (const entry of page) {
+      if (applied && !entry.isAfter(applied)) continue;
+      const part = transactionPartOf(entry);
+      // The parts of a committed transaction are applied where they stand. Nobody else changes its documents in between.
+      if (part ? !survey.committed.has(part.id) : !entry.isAfter(inSet)) continue;
+      try {
+        for (const operation of decodeOplogEntry(entry))
+          if (operation.kind !== 'write' || !this.#tryWrite(operation)) await this.#apply(operation, entry);
+        if (this.#points.taken(entry)) await this.#points.note();
+      } catch (error) {
+        if (!(error instanceof AppError)) throw error;
+        const { code, message, hint = '' } = error;
+        throw appError(code, 'backup.entry', { message, at: entry.at }, { hint, cause: error });
       }
-      await this.#points.taken(entry.at);
-    } catch (error) {
-      if (!(error instanceof AppError)) throw error;
-      const { code, message, hint = '' } = error;
-      throw appError(code, 'backup.entry', { message, at: entry.at }, { hint, cause: error });
     }
   }
 
@@ -186,7 +187,23 @@ class Replaying {
     return this.#batch.idle();
   }
 
-  async #write({ namespace, op, o, o2 }: OplogWrite): Promise<void> {
+  async #apply(operation: OplogOperation, entry: OplogEntry): Promise<void> {
+    if (operation.kind === 'write') return this.#write(operation);
+    if (!this.#isWanted(operation.namespace)) return;
+    await (operation.kind === 'unknown' ? this.#refuse(operation) : this.#change(operation, operation.raw !== entry));
+  }
+
+  /** Takes a write for which `#write` would wait for nothing. Nearly all are such, and the awaits would cost more than the work. */
+  #tryWrite(write: OplogWrite): boolean {
+    const collection = this.#collections.get(write.namespace);
+    const to = collection && isReplayIdempotent(collection) && this.#targets.get(collection);
+    if (!to || hasEmptyTimestamp(write.o) || !this.#batch.tryAdd(write, to)) return false;
+    this.#points.count();
+    return true;
+  }
+
+  async #write(write: OplogWrite): Promise<void> {
+    const { namespace, op, o } = write;
     const collection = this.#collections.get(namespace);
     if (!collection) {
       if (
@@ -201,7 +218,7 @@ class Replaying {
     if (!isReplayIdempotent(collection)) await this.#points.lose();
     this.#points.count();
     const to = this.#targets.get(collection) ?? (await this.#prepareTarget(collection));
-    await this.#batch.add({ op, o, o2, to });
+    await this.#batch.add(write, to);
     // A change keeps empty timestamps, because its values are nested.
     if (op === 'd' || !hasEmptyTimestamp(o)) return;
     await this.#batch.flush();

@@ -8,7 +8,7 @@ import { parseBsonFields, bsonStringField } from '../../../servers/mongo/raw/bso
 import { isAccountNamespace, parseNamespace } from '../../../servers/mongo/collections/names.ts';
 import { DocumentTally, type CountedOperation, type DocumentCounts } from './document-counts.ts';
 import { decodeOplogEntry, type OplogOperation } from './model/decode.ts';
-import type { OplogEntry } from './model/oplog-entry.ts';
+import type { OplogPages } from './entries.ts';
 import { TransactionAssembler, transactionPartOf } from './model/transactions.ts';
 
 /** Both as `database.collection`. */
@@ -39,7 +39,7 @@ const RESTORES = `${MARSAD_DATABASE}.${RESTORES_COLLECTION}`;
  * transaction is missing.
  */
 export async function surveyOplog(
-  entries: AsyncIterable<OplogEntry>,
+  pages: OplogPages,
   after: ClusterTime,
   start: DocumentCounts = new Map(),
 ): Promise<OplogSurvey> {
@@ -49,23 +49,24 @@ export async function surveyOplog(
   const namespaces = new Set<string>();
   const renames: CollectionRename[] = [];
   let [operations, accountChanges] = [0, 0];
-  for await (const entry of entries) {
-    if (entry.namespace === RESTORES) restores.add(bsonStringField(parseBsonFields(entry.o2 ?? entry.o), '_id'));
-    const part = transactionPartOf(entry);
-    const effective = transactions.take(entry, part);
-    if (part && effective.length > 0) committed.add(part.id);
-    const mayBeInBackup = part !== null && compareClusterTimes(part.visibleAt, after) <= 0;
-    for (const operation of effective) {
-      const { kind, namespace } = operation;
-      tally.take(operation, mayBeInBackup);
-      namespaces.add(namespace);
-      operations += 1;
-      if (kind === 'rename') renames.push({ from: namespace, to: operation.to });
-      else if (!namespace.startsWith('admin.')) continue;
-      else if (kind === 'unknown') adminCommands.add(operation.name);
-      else if (kind === 'write' && isAccountNamespace(namespace)) accountChanges += 1;
+  for await (const page of pages)
+    for (const entry of page) {
+      if (entry.namespace === RESTORES) restores.add(bsonStringField(parseBsonFields(entry.o2 ?? entry.o), '_id'));
+      const part = transactionPartOf(entry);
+      const effective = transactions.take(entry, part);
+      if (part && effective.length > 0) committed.add(part.id);
+      const mayBeInBackup = part !== null && compareClusterTimes(part.visibleAt, after) <= 0;
+      for (const operation of effective) {
+        const { kind, namespace } = operation;
+        tally.take(operation, mayBeInBackup);
+        namespaces.add(namespace);
+        operations += 1;
+        if (kind === 'rename') renames.push({ from: namespace, to: operation.to });
+        else if (!namespace.startsWith('admin.')) continue;
+        else if (kind === 'unknown') adminCommands.add(operation.name);
+        else if (kind === 'write' && isAccountNamespace(namespace)) accountChanges += 1;
+      }
     }
-  }
   const databases = new Set([...namespaces].map((each) => parseNamespace(each).database));
   return { committed, operations, accountChanges, adminCommands, databases, renames, restores, counts: tally.counts };
 }

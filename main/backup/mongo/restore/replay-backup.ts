@@ -8,7 +8,7 @@ import { idleWorkerThreads } from '../../workers/spare-workers.ts';
 import type { ClusterTime } from '../../../../shared/backups/moment.ts';
 import { namespaceOf, parseUserNamespace } from '../../../servers/mongo/collections/names.ts';
 import { countsAtBackup, type DocumentCounts } from '../oplog/document-counts.ts';
-import { readOplogEntries } from '../oplog/entries.ts';
+import { readOplogPages } from '../oplog/entries.ts';
 import { unknownCollection } from '../oplog/model/catalogue.ts';
 import type { OpenOplogSlice } from '../oplog/open-slice.ts';
 import type { ReplayCollectionState } from '../oplog/replay-point.ts';
@@ -56,7 +56,7 @@ export async function replayOnBackup(options: BackupReplayOptions): Promise<Back
     ...loaded.filter((each) => isOfDump || options.lacksDocuments(each)).map(namespaceOf),
   ]);
   const start = countsAtBackup(set.manifest, loaded, options.ownOplogCounts, apart);
-  const survey = await surveyOplog(readOplogEntries(slices, upTo), after, start);
+  const survey = await surveyOplog(readOplogPages(slices, upTo), after, start);
   const own = await readInternalNamespaces(client, survey.restores);
   const isWanted = (database: string): boolean =>
     databases.includes(database) || (everyDatabase && !own.hasDatabase(database));
@@ -67,7 +67,7 @@ export async function replayOnBackup(options: BackupReplayOptions): Promise<Back
   const paced = slices.map((slice) => ({ ...slice, ...(set.pace && { pace: set.pace }) }));
   const result = await replayOplog({
     ...options,
-    entries: readOplogEntries(paced, upTo),
+    pages: readOplogPages(paced, upTo),
     survey,
     sourceVersion: set.manifest.mongo!.version,
     collections: await collectionsAtBackup(options),

@@ -12,7 +12,7 @@ import { emptiesRedis } from '../../../../shared/timeline/marks.ts';
 import type { Manifest } from '../../set/manifest.ts';
 import type { SavedHistory } from '../planner.ts';
 import { unlessUnreadable, type AcceptedRestore } from './accept.ts';
-import { readEntriesUpTo, type OplogReading } from './read-oplog.ts';
+import { readPagesUpTo, type OplogReading } from './read-oplog.ts';
 
 /** The shards are asked for their counts at slightly different times. */
 const SAME_COUNT_MS = 2000;
@@ -153,11 +153,11 @@ async function countDocuments(
   point: MongoRestorePoint,
   { mongo }: Manifest,
 ): Promise<number | null> {
-  const entries = await readEntriesUpTo(reading, point);
-  if (entries === null) return null;
+  const pages = await readPagesUpTo(reading, point);
+  if (pages === null) return null;
   const { surveyOplog } = await import('../../mongo/oplog/survey.ts');
   const start = new Map(mongo!.collections.map(({ database, name, documents }) => [`${database}.${name}`, documents]));
-  const { counts } = await surveyOplog(entries, point.set.moment, start);
+  const { counts } = await surveyOplog(pages, point.set.moment, start);
   const { isUserNamespace } = await import('../../activity/mongo-activity.ts');
   const own = [...counts].flatMap(([namespace, count]) => (isUserNamespace(namespace) ? [count] : []));
   return own.includes(null) ? null : own.reduce<number>((sum, count) => sum + count!, 0);

@@ -11,7 +11,7 @@ import type { CollectionManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import type { SavedHistory } from '../planner.ts';
 import { unlessRefused, unlessUnreadable } from './accept.ts';
-import { readEntriesUpTo, type OplogReading } from './read-oplog.ts';
+import { readPagesUpTo, type OplogReading } from './read-oplog.ts';
 import { restoreBeforeEvents, revertOfEvents, type EventCollections } from './mark-offers.ts';
 import type { CollectionDefinition } from '../../mongo/oplog/model/catalogue.ts';
 import { matchesWildcard } from '../../../../shared/name-patterns.ts';
@@ -130,7 +130,7 @@ async function createdBefore(
   reading: Reading,
   point: MongoRestorePoint,
 ): Promise<ReadonlyMap<string, CollectionDefinition> | null> {
-  const entries = await readEntriesUpTo(reading, point);
+  const pages = await readPagesUpTo(reading, point);
   const { collectionsCreatedAfter } = await import('../../mongo/oplog/new-names.ts');
-  return entries && collectionsCreatedAfter(entries, point.set.moment);
+  return pages && collectionsCreatedAfter(pages, point.set.moment);
 }

@@ -15,16 +15,16 @@ export interface OplogReading {
 }
 
 /** Null if the slices are larger than what is left. */
-export async function readEntriesUpTo(reading: OplogReading, { slices, moment, branch }: MongoRestorePoint) {
+export async function readPagesUpTo(reading: OplogReading, { slices, moment, branch }: MongoRestorePoint) {
   const bytes = slices.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   if (bytes > reading.leftBytes) return null;
   reading.leftBytes -= bytes;
   // They load the driver, which a timeline of Redis does not need.
-  const [{ readOplogEntries }, { openOplogSlice }] = await Promise.all([
+  const [{ readOplogPages }, { openOplogSlice }] = await Promise.all([
     import('../../mongo/oplog/entries.ts'),
     import('../../mongo/oplog/open-slice.ts'),
   ]);
   const { backups, source: profileId, signal } = reading;
   const open = (slice: OplogSlice) => openOplogSlice({ oplog: backups.oplog, profileId, signal }, { ...slice, branch });
-  return readOplogEntries(await mapConcurrently(slices, SLICES_AT_ONCE, open, signal), moment);
+  return readOplogPages(await mapConcurrently(slices, SLICES_AT_ONCE, open, signal), moment);
 }

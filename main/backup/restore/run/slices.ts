@@ -6,9 +6,8 @@ import { isServerCollection, parseNamespace } from '../../../servers/mongo/colle
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { readInternalNamespaces } from '../../../servers/mongo/own-names.ts';
 import type { RecoveryContext, RunContext } from '../../context.ts';
-import { readOplogEntries } from '../../mongo/oplog/entries.ts';
+import { readOplogEntries, readOplogPages, type OplogPages } from '../../mongo/oplog/entries.ts';
 import { hashOplogEntry } from '../../mongo/oplog/lineage.ts';
-import type { OplogEntry } from '../../mongo/oplog/model/oplog-entry.ts';
 import { collectionsCreatedAfter } from '../../mongo/oplog/new-names.ts';
 import { openOplogSlice, type OpenOplogSlice, type PlannedOplogSlice } from '../../mongo/oplog/open-slice.ts';
 import { surveyOplog, namespacesAcrossRenames } from '../../mongo/oplog/survey.ts';
@@ -27,15 +26,15 @@ export async function namespacesCreatedInOplog(
 ): Promise<readonly string[]> {
   const { backups, signal } = context;
   const { slices, after, upTo, isOfDump } = replayOf;
-  async function* entries(): AsyncGenerator<OplogEntry> {
-    if (isOfDump) yield* readOplogEntries([await backups.open(id)], upTo);
+  async function* pages(): OplogPages {
+    if (isOfDump) yield* readOplogPages([await backups.open(id)], upTo);
     for (const slice of slices) {
       signal.throwIfAborted();
-      yield* readOplogEntries([await openPlannedOplogSlice(context, replayOf, slice)], upTo);
+      yield* readOplogPages([await openPlannedOplogSlice(context, replayOf, slice)], upTo);
     }
   }
   const own = await withMongoErrors(errorPart('server.primary'), () => readInternalNamespaces(context.mongo!.client()));
-  return [...(await collectionsCreatedAfter(entries(), after)).keys()].sort().filter((namespace) => {
+  return [...(await collectionsCreatedAfter(pages(), after)).keys()].sort().filter((namespace) => {
     const { database, name } = parseNamespace(namespace);
     return !isServerCollection(name) && !own.hasDatabase(database) && !own.hasCollection(name);
   });
@@ -63,7 +62,7 @@ export async function verifyOplogSlices(
   const { only } = data.mongo!;
   if (only !== undefined) {
     const opened = await Promise.all(slices.map((slice) => openPlannedOplogSlice(context, replayOf, slice)));
-    const { renames } = await surveyOplog(readOplogEntries(opened, upTo), after);
+    const { renames } = await surveyOplog(readOplogPages(opened, upTo), after);
     await recordReplayNamespaces(context, [...namespacesAcrossRenames(only, renames)]);
   }
   return bytes;
@@ -123,7 +122,7 @@ export async function requireReadableOplog(
   const opened = await Promise.all(slices.map((slice) => openOplogSlice(from, { ...slice, branch })));
   const pace = async (): Promise<void> => signal.throwIfAborted();
   await surveyOplog(
-    readOplogEntries(
+    readOplogPages(
       opened.map((slice) => ({ ...slice, pace })),
       moment,
     ),

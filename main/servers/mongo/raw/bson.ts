@@ -182,6 +182,10 @@ export function* eachBsonField(document: Buffer): Generator<readonly [name: stri
   }
 }
 
+const SHORT_NAME_BYTES = 3;
+
+export const shortNameCode = (name: string): number => Buffer.from(name).readUIntBE(0, name.length);
+
 /** Steps through the fields of a document without making an object of each, and does not look into nested documents. */
 export class BsonFieldCursor {
   readonly #document: Buffer;
@@ -200,10 +204,11 @@ export class BsonFieldCursor {
     if (this.#end >= last) return false;
     this.#at = this.#end;
     const at = (this.#valueAt = endOfName(bytes, this.#at + 1, last));
-    const isNested = this.type === DOCUMENT || this.type === ARRAY;
-    this.#end = isNested
-      ? at + lengthAt(bytes, at, last, SMALLEST_DOCUMENT_BYTES)
-      : endOfValue(bytes, this.type, at, last);
+    const { type } = this;
+    const fixedEnd = at + FIXED_BYTES[type]!;
+    if (fixedEnd > at && fixedEnd <= last) this.#end = fixedEnd;
+    else if (type === DOCUMENT || type === ARRAY) this.#end = at + lengthAt(bytes, at, last, SMALLEST_DOCUMENT_BYTES);
+    else this.#end = endOfValue(bytes, type, at, last);
     return true;
   }
 
@@ -213,6 +218,25 @@ export class BsonFieldCursor {
     for (let index = 0; index < name.length; index += 1)
       if (this.#document[this.#at + 1 + index] !== name.charCodeAt(index)) return false;
     return true;
+  }
+
+  /** As {@link shortNameCode} gives it, for a `switch` that needs no string. 0 for a name of more than three bytes. */
+  get nameCode(): number {
+    let code = 0;
+    if (this.#valueAt - this.#at > SHORT_NAME_BYTES + 2) return code;
+    for (let at = this.#at + 1; at < this.#valueAt - 1; at += 1) code = (code << 8) | this.#document[at]!;
+    return code;
+  }
+
+  /** The same as `text`. It saves decoding a string that is probably `expected`. */
+  textLike(expected: string): string {
+    const from = this.#valueAt + 4;
+    if (this.type !== 0x02 || this.#end - 1 - from !== expected.length) return this.text;
+    for (let index = 0; index < expected.length; index += 1) {
+      const byte = this.#document[from + index]!;
+      if (byte > 0x7f || byte !== expected.charCodeAt(index)) return this.text;
+    }
+    return expected;
   }
 
   get name(): string {
@@ -242,8 +266,10 @@ export class BsonFieldCursor {
     return this.type === 0x12 ? Number(this.#document.readBigInt64LE(this.#valueAt)) : 0;
   }
 
-  get moment(): string | null {
-    return this.type === TIMESTAMP ? momentAt(this.#document, this.#valueAt) : null;
+  /** Seconds and increment; zeros if it is no timestamp. */
+  get timestamp(): readonly [number, number] {
+    if (this.type !== TIMESTAMP) return [0, 0];
+    return [int32At(this.#document, this.#valueAt + 4) >>> 0, int32At(this.#document, this.#valueAt) >>> 0];
   }
 }
 

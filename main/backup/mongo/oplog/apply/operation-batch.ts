@@ -5,7 +5,12 @@ import { limits } from '../../../../../shared/limits.ts';
 import { mapConcurrently } from '../../../../kit/at-once.ts';
 import { namespaceOf } from '../../../../servers/mongo/collections/names.ts';
 import { applyOps, type ApplyOpsContext } from './apply-ops.ts';
-import { partitionOplogOperations, type BatchedOplogOperation, type OplogReplayPartition } from './lanes.ts';
+import {
+  partitionOplogOperations,
+  type BatchedOplogOperation,
+  type OplogReplayPartition,
+  type OplogWriteTarget,
+} from './lanes.ts';
 import { applyAsCrudCommands } from './plain-writes.ts';
 
 export interface OplogApplyBatchOptions extends Omit<ApplyOpsContext, 'refused' | 'skipped'> {
@@ -29,13 +34,18 @@ export class OplogApplyBatch {
     this.#options = { ...options, refused: new Map(), skipped: new Map() };
   }
 
-  /** Copies its bytes: a few writes from each chunk of the oplog would keep all those chunks in memory. */
-  async add({ op, to, o, o2 }: BatchedOplogOperation): Promise<void> {
-    const bytes = o.length + (o2?.length ?? 0);
+  /** False if the batch is full. It copies the bytes: a few writes from each chunk of the oplog would keep all those chunks in memory. */
+  tryAdd({ op, o, o2 }: Omit<BatchedOplogOperation, 'to'>, to: OplogWriteTarget): boolean {
+    const { length } = this.#operations;
     // A command takes one document of the largest size, and little beside it.
-    if (this.#bytes + bytes > limits.replayBatchBytes || this.#operations.length === limits.replayBatchOperations)
-      await this.#begin();
+    const isTooLarge = this.#bytes + o.length + (o2?.length ?? 0) > limits.replayBatchBytes;
+    if (length === limits.replayBatchOperations || (isTooLarge && length > 0)) return false;
     this.#operations.push({ op, to, o: this.#copy(o), o2: o2 && this.#copy(o2) });
+    return true;
+  }
+
+  async add(write: Omit<BatchedOplogOperation, 'to'>, to: OplogWriteTarget): Promise<void> {
+    while (!this.tryAdd(write, to)) await this.#begin();
   }
 
   /** Resolves once a majority has all that was added. */

@@ -18,8 +18,8 @@ import { originOf, TransactionAssembler, transactionPartOf } from './transaction
 const entriesOf = ({ entries }: RecordedScene): OplogEntry[] => entries.map((bytes) => new OplogEntry(bytes));
 const isOfUser = (namespace: string): boolean => !/^(admin|config)\.|\.system\.views$/.test(namespace);
 
-async function* streamOf(entries: readonly OplogEntry[]): AsyncGenerator<OplogEntry> {
-  yield* entries;
+async function* streamOf(items) {
+  yield* items;
 }
 
 function committed(entries: readonly OplogEntry[], after = '0.0'): readonly OplogOperation[] {
@@ -49,7 +49,7 @@ for (const version of RECORDED_VERSIONS)
         const [catalogue, names] = [catalogueAfter(entries, version), scene.collections.map(namespaceOf).sort()];
         assert.deepEqual([...catalogue.keys()].sort(), names);
         assert.deepEqual(
-          [...(await collectionsCreatedAfter(streamOf(entries), '0.0')).keys()].filter(isOfUser).sort(),
+          [...(await collectionsCreatedAfter(streamOf([entries]), '0.0')).keys()].filter(isOfUser).sort(),
           names,
         );
         for (const listed of scene.collections) {
@@ -68,7 +68,7 @@ for (const version of RECORDED_VERSIONS)
           assert.deepEqual(diffCollectionMetadata({ ...model, indexes }, listed), [], namespaceOf(listed));
         }
 
-        const { counts } = await surveyOplog(streamOf(entries), '0.0');
+        const { counts } = await surveyOplog(streamOf([entries]), '0.0');
         const isUncountable = version === '6.0' && name === 'applied';
         const stored = scene.collections.filter(({ type }) => type !== 'view');
         assert.deepEqual(
@@ -139,7 +139,7 @@ for (const version of RECORDED_VERSIONS)
       const entries = entriesOf(recording.prepared);
       const { visibleAt } = entries.map(transactionPartOf).findLast((part) => part?.state === 'committed')!;
       const { counts } = await surveyOplog(
-        streamOf(entries),
+        streamOf([entries]),
         visibleAt,
         new Map([
           ['prepared.a', 5],

@@ -10,7 +10,12 @@
 //
 // Other entries may stand between them, but none changes the transaction's documents or the definitions of its collections.
 
-import { clusterTimeToMs, compareClusterTimes, type ClusterTime } from '../../../../../shared/backups/moment.ts';
+import {
+  clusterTimeParts,
+  clusterTimeToMs,
+  type ClusterTime,
+  type ClusterTimeParts,
+} from '../../../../../shared/backups/moment.ts';
 import { appError } from '../../../../kit/app-error.ts';
 import {
   BsonFieldCursor,
@@ -62,19 +67,19 @@ export function transactionPartOf(entry: OplogEntry): TransactionPart | null {
 
 /** Holds the operations of open transactions until their end. `hold` decides what is kept of an entry, whose bytes are only lent. */
 export class TransactionAssembler<Held> {
-  readonly #after: ClusterTime;
+  readonly #after: ClusterTimeParts;
   readonly #hold: (entry: OplogEntry) => readonly Held[];
   readonly #open = new Map<string, { readonly held: (readonly Held[])[]; seen: number; count: number }>();
 
   /** What takes effect up to `after` is passed over. */
   constructor(after: ClusterTime, hold: (entry: OplogEntry) => readonly Held[]) {
-    this.#after = after;
+    this.#after = clusterTimeParts(after);
     this.#hold = hold;
   }
 
   /** Returns the operations that take effect with this entry. Throws `unsupported` if the beginning of its transaction is missing. */
   take(entry: OplogEntry, part = transactionPartOf(entry)): readonly (Held | OplogOperation)[] {
-    const isWanted = compareClusterTimes(entry.at, this.#after) > 0;
+    const isWanted = entry.isAfter(this.#after);
     if (part === null) return isWanted ? decodeOplogEntry(entry) : [];
     const transaction = this.#open.get(part.id) ?? { held: [], seen: 0, count: Infinity };
     transaction.seen += part.operations;
