@@ -4,7 +4,6 @@
 import type { Collection } from 'mongodb';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { serversIn } from '../../fixtures/servers.ts';
-import { findTestServer } from '../../fixtures/test-servers.ts';
 import { median, type Bench, type BenchRow } from '../bench.ts';
 import { memoryRow, openEngine, type Measured } from '../measured.ts';
 
@@ -44,9 +43,10 @@ export function revertRows(name: string, most: number, { reverts, restores }: Re
       unit: 's',
       bar: `≤ ${most}×`,
       holds: ours <= most * peer,
-      note: `${reverts.length} runs each; the restore ends just before the mistake; the engine's processor time ${cpu} s against ${peerCpu} s; memory of the restore ${(Math.max(...restores.map(({ peakBytes }) => peakBytes ?? Number.NaN)) / 1e6).toFixed(0)} MB`,
+      note: `${reverts.length} runs each; the restore ends just before the mistake; the engine's processor time ${cpu} s against ${peerCpu} s`,
     },
     memoryRow('memory of that revert', reverts),
+    memoryRow('memory of that restore', restores),
   ];
 }
 
@@ -54,7 +54,7 @@ async function measure(documents: number, runs: number, mistake: Mistake): Promi
   const lifetime = new Lifetime('revert');
   try {
     const servers = await serversIn(lifetime);
-    const set = await servers.mongoSet({ members: [{}], program: (await findTestServer('mongo-8.0')).path });
+    const set = await servers.mongoSet({ members: [{}] });
     const client = await set.connect();
     lifetime.add(() => client.close());
     await client.db('admin').command({ replSetResizeOplog: 1, size: 2000 });

@@ -1,10 +1,10 @@
-// The peer of the commands: loads both drivers, and asks one server. `node bare-script.cjs host:port`
+// The peer of the commands: loads both drivers, and asks one server. `node bare-script.cjs host:port [command]`
 
 const { Redis } = require('ioredis');
 require('mongodb');
 
 const redis = new Redis(`redis://${process.argv[2]}`);
-redis.call('CLUSTER', 'NODES').then((nodes) => {
-  console.log(nodes);
+redis.call(...(process.argv[3] ?? 'CLUSTER NODES').split(' ')).then((reply) => {
+  console.log(reply);
   redis.disconnect();
 });

@@ -4,6 +4,9 @@ import { execFile } from 'node:child_process';
 import { cp, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import type { Lifetime } from '../../../shared/lifetime.ts';
+import { environmentOf } from '../../fixtures/processes/command-line.ts';
+import { serversIn } from '../../fixtures/servers.ts';
 import { median, timed, type BenchRow, turns } from '../bench.ts';
 import { CLONE, type Scene } from './scene.ts';
 
@@ -32,6 +35,30 @@ export async function commandRows({ environment, profile }: Scene, from: string,
       lines: ['--help', 'run --help', 'fl<Tab>', 'run redis.<Tab>', 'fleet --profile <Tab>'],
     },
   ];
+  return timeGroups(groups, from, marsad, environment);
+}
+
+/** One idle Redis, whose counters hold errors from before the first command. */
+export async function singleRedisRows(lifetime: Lifetime): Promise<BenchRow[]> {
+  const servers = await serversIn(lifetime);
+  const [node, folder] = await Promise.all([servers.redisNode(), servers.newFolder()]);
+  const [marsad, seed] = [join(CLONE, 'main', 'cli', 'marsad.mjs'), `127.0.0.1:${node.port}`];
+  const environment = environmentOf(folder, join(folder, 'lab'));
+  await run(process.execPath, [marsad, 'connections', 'add', 'single', `redis://${seed}`], { env: environment });
+  const peer = { name: 'bare script', args: [join(import.meta.dirname, 'bare-script.cjs'), seed, 'INFO'] };
+  const groups = [{ peer, maxRatio: 2.5, lines: ['fleet'] }];
+  const idle = await timeGroups(groups, 'single Redis', marsad, environment);
+  const client = node.connect();
+  await Promise.allSettled([
+    client.call('NO-SUCH-COMMAND'),
+    client.auth('nobody', 'wrong'),
+    client.evalsha('0'.repeat(40), 0),
+  ]);
+  client.disconnect();
+  return [...idle, ...(await timeGroups(groups, 'single Redis with old errors', marsad, environment))];
+}
+
+async function timeGroups(groups: readonly Group[], from: string, marsad: string, environment: NodeJS.ProcessEnv) {
   const time = (args: readonly string[]): Promise<number> =>
     timed(() => run(process.execPath, args, { env: environment, timeout: 120_000 }));
   const rows: BenchRow[] = [];

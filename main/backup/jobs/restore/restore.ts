@@ -2,6 +2,7 @@
 // collections; Redis keys go to whichever node owns their slot now. Never drops before the replacement is proven.
 
 import { textsOf } from '../../../../shared/text.ts';
+import { collectGarbageOverBudget } from '../../../kit/garbage.ts';
 import { filesToRestore } from '../../restore/run/staging.ts';
 import { restoreTargetDatabases, type RestorePlanData } from '../../restore/plan/choice.ts';
 import { RestoreParameters } from '../../restore/plan/parameters.ts';
@@ -118,9 +119,20 @@ export const restoreJob = defineJob({
       ...(readsSet ? [markProvenStep(data)] : []),
       ...(data.fetchFrom ? [clearFetchedBackupStep(data.set, data.fetchFrom)] : []),
       ...(inPlace && !mongo.keepOld ? [dropReplacedCollectionsStep(data)] : []),
-    ].map((step) => withRestoreStepTiming(step, data));
+    ].map((step) => withRestoreStepTiming(withinMemoryBudget(step), data));
   },
 });
+
+function withinMemoryBudget(step: Step): Step {
+  if (step.kind !== 'act') return step;
+  return {
+    ...step,
+    async act(context) {
+      using _budget = collectGarbageOverBudget();
+      return await step.act(context);
+    },
+  };
+}
 
 function redisOfSet(data: RestorePlanData): RedisRestoreSteps {
   const { conflict, functions, removesNewer } = data.redis!;
