@@ -209,3 +209,16 @@ test('what is restored beside loses nothing, and can be looked at before a cut-o
   const { count } = await app.call('mongo.documents', { profileId, namespace: copy.namespace });
   assert.equal(count, await orders.countDocuments());
 });
+
+test('the plan of a validator that only logs says how many documents violate it', async () => {
+  const parameters = { namespace: 'shop.checked', validator: "{state: 'done'}", mode: 'warn' };
+  await client
+    .db('shop')
+    .collection('checked')
+    .insertMany([{ state: 'done' }, { state: 'open' }, {}], { writeConcern: { w: 'majority' } });
+  const { outcome } = await app.call('runbooks.plan', { profileId, runbookId: 'mongo.set-validator', parameters });
+  assert.deepEqual(
+    outcome.figures.map(({ value }) => value),
+    [2],
+  );
+});

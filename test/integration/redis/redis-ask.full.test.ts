@@ -53,4 +53,12 @@ test('a typed command reads, and changes something only as a run', async () => {
   await assert.rejects(runRunbook(console, 'redis.command', { command: 'CONFIG SET requirepass x' }), {
     code: 'bad_request',
   });
+  const setLogin = (password) =>
+    runRunbook(console, 'redis.command', {
+      command: `CONFIG SET masteruser "" masterauth ${password}`,
+      node: replicaName,
+    });
+  await assert.rejects(setLogin('other'), { code: 'bad_request' });
+  await setLogin('""');
+  assert.doesNotMatch((await ask('CONFIG GET masterauth', replicaName)).text, /redacted/);
 });

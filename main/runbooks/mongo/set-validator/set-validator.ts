@@ -74,12 +74,24 @@ export const mongoSetValidatorRunbook = defineRunbook({
       throw appError('bad_request', 'mongo.no-validator', { namespace: typed }, { details: { field: 'validator' } });
     const validator = written.trim() === '' ? former.validator : typedValidator(written);
     const refuses = !isEmpty(validator) && (mode === 'refuse' || mode === 'spare');
+    const data: ValidatorData = { ...namespace, validator: documentToBase64(validator), mode };
+    // If the server cannot count them, the check says why.
+    const misfits = context.isConfirmed ? null : await countMisfits(context, data).catch(() => null);
+    const label = text(misfits === MAX_COUNTED ? 'outcome.misfits.least' : 'outcome.misfits');
     return {
       title: text('plan.title', { namespace: typed }),
+      outcome: {
+        sentence: text('outcome', { namespace: typed }),
+        figures: typeof misfits === 'number' ? [{ label, value: misfits, unit: 'count' }] : [],
+      },
       changes: [{ where: typed, now: inWords(former), after: inWords({ validator, mode }) }],
       warnings: refuses ? [text('warning.writes')] : [],
-      wayBack: text('wayBack', { validator: formatMongosh(former.validator), mode: former.mode }),
-      data: { ...namespace, validator: documentToBase64(validator), mode } satisfies ValidatorData,
+      wayBack: text('wayBack', {
+        validator: formatMongosh(former.validator),
+        mode: former.mode,
+        ...MODES[former.mode],
+      }),
+      data,
     };
   },
   steps: (data: ValidatorData): readonly Step[] => [
@@ -151,13 +163,19 @@ async function isSet(context: RunbookContext, data: ValidatorData): Promise<bool
   return mode === data.mode && documentToBase64(validator) === data.validator;
 }
 
-/** The count also lets the server read the rule, so a rule that it cannot understand stops here. */
-async function documentsFit(context: RunbookContext, data: ValidatorData): Promise<Reading> {
+/** `unchecked` if nothing is validated, and null if counting takes too long. */
+async function countMisfits(context: RunbookContext, data: ValidatorData): Promise<number | 'unchecked' | null> {
   const validator = documentFromBase64(data.validator);
-  if (isEmpty(validator) || data.mode === 'off') return { ok: true, text: text('fit.free') };
-  const misfits = await queryCaughtUpSecondary(context, data, (options) =>
+  if (isEmpty(validator) || data.mode === 'off') return 'unchecked';
+  return queryCaughtUpSecondary(context, data, (options) =>
     mongoCollectionHandle(context, data).countDocuments({ $nor: [validator] }, { ...options, limit: MAX_COUNTED }),
   );
+}
+
+/** The count also lets the server read the rule, so a rule that it cannot understand stops here. */
+async function documentsFit(context: RunbookContext, data: ValidatorData): Promise<Reading> {
+  const misfits = await countMisfits(context, data);
+  if (misfits === 'unchecked') return { ok: true, text: text('fit.free') };
   if (misfits === 0) return { ok: true, text: text('fit.all') };
   const ok = data.mode !== 'refuse';
   if (misfits === null) return { ok, text: text(ok ? 'fit.uncounted' : 'fit.uncounted.blocks') };

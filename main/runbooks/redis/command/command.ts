@@ -130,6 +130,10 @@ async function receiverOf(context: RunbookContext, wanted: string, command: Redi
 function carriesSecret(words: RedisCommand): boolean {
   const [name = '', second = '', ...rest] = words.map((word) => String(word).toUpperCase());
   if (name === 'AUTH' || (name === 'ACL' && second === 'SETUSER')) return true;
-  if (name === 'CONFIG' && second === 'SET') return rest.some((word) => /PASS|AUTH/.test(word));
+  if (name === 'CONFIG' && second === 'SET')
+    // To clear a replica's password is a cure, and tells no secret.
+    return rest.some(
+      (word, at) => /PASS|AUTH/.test(word) && !(/^(MASTER|PRIMARY)AUTH$/.test(word) && rest[at + 1] === ''),
+    );
   return ['HELLO', 'MIGRATE'].includes(name) && [second, ...rest].some((word) => /^AUTH2?$/.test(word));
 }
