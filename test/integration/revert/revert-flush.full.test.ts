@@ -173,9 +173,11 @@ test('a second run with conflict=old keeps what clients have added, and gives a 
 });
 
 test('the undo of an undo repeats the revert, and keeps later increments', async () => {
-  const { redis, bench, window } = await flushed((redis, key) => redis.set(key, 10));
+  const { redis, bench, settled, window } = await flushed((redis, key) => redis.set(key, 10));
   await redis.incr('key:1');
+  await settled();
   const revert = await bench.run('backup.revert', window);
+  assertDone(revert);
   const undo = await bench.run('backup.revert', { undo: revert.run.id });
   assert.deepEqual(await redis.mget('key:0', 'key:1'), [null, '1']);
 

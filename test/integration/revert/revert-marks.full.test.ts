@@ -171,7 +171,7 @@ test('a typed window reports similar writes outside it, and with `around` exits 
   });
   assert.match(
     await must('plan', ...revert.slice(1).filter((word) => word !== '--yes')),
-    /and are kept: shop\.rates \(30,/,
+    /and is kept: shop\.rates \(30,/,
   );
   await must(...revert);
   const { code, stdout } = await marsad([...revert, 'around=5m']);
