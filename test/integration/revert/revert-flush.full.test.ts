@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
-import { previewOfRevert } from '../../../main/features/timeline/revert.ts';
+import { ledgersOfRevert, previewOfRevert } from '../../../main/features/timeline/revert.ts';
 import { setSmallLimits } from '../../../shared/limits.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { hookedBench } from '../../fixtures/backup/hooked-bench.ts';
@@ -247,4 +247,11 @@ test('flushed queues come back after all other keys, and ahead of the jobs that 
 
   await bench.run('backup.revert', { undo: revert.run.id });
   assert.deepEqual([await redis.lrange('key:5', 0, -1), await redis.dbsize()], [['new'], 1]);
+});
+
+test('the key that a failover writes to measure its pause is in no group of the ledger', async () => {
+  const { redis, bench, settled, window } = await flushed((redis, key) => redis.set(key, 10));
+  for (const key of ['marsad:probe:run-1:{0}', 'report:1']) for (const count of numbers) await redis.set(key, count);
+  const ledgers = JSON.stringify(await ledgersOfRevert(bench.context, { from: window.from, to: await settled() }));
+  assert.deepEqual([ledgers.includes('report:'), ledgers.includes('marsad:probe')], [true, false]);
 });

@@ -59,3 +59,6 @@ export function escapeKeyName(bytes: Buffer): string {
 }
 
 export const unescapeKeyName = (name: string): Buffer => Buffer.from(parseByteEscapes(name));
+
+/** A failover writes to such a key to measure how long clients wait. It holds nobody's data. */
+export const PROBE_KEY_PREFIX = 'marsad:probe:';
