@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { Socket } from 'node:net';
 import { test } from 'node:test';
 import { BSON, MongoClient, type MongoClientOptions } from 'mongodb';
-import { setSmallLimits } from '../../../shared/limits.ts';
+import { limits, setSmallLimits } from '../../../shared/limits.ts';
 import { readDocumentCounts } from '../../../main/servers/mongo/collections/collection-totals.ts';
 import { readRawBatches } from '../../../main/servers/mongo/raw/raw-batches.ts';
 import { canFreeReplyBuffers, rawDocumentSequence } from '../../../main/servers/mongo/wire/bulk-connection.ts';
@@ -87,7 +87,8 @@ test('batches shrink while documents are larger than expected, and grow again af
   const arrays = await Array.fromAsync(readRawBatches({ ...reading, batchSize: 100 }), ({ array }) => array);
   const batches = arrays.map((array) => Object.values(BSON.deserialize(array)));
   assert.deepEqual(batches.flat(), uneven);
-  for (const { length } of arrays.slice(1)) assert.ok(length <= 2 * 1024 * 1024, `a batch has ${length} bytes`);
+  for (const { length } of arrays.slice(1))
+    assert.ok(length <= 2 * limits.cursorBatchBytes, `a batch has ${length} bytes`);
   assert.equal(batches.at(-2).length, 100);
 });
 

@@ -6,9 +6,9 @@ import { globSync } from 'node:fs';
 import { appendFile, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { startBench } from '../../fixtures/bench/start-bench.ts';
-import { imitateMongoService } from '../../fixtures/network/service-proxy.ts';
-import { testServers } from '../../fixtures/servers.ts';
+import { startBench } from '../../../fixtures/bench/start-bench.ts';
+import { imitateMongoService } from '../../../fixtures/network/service-proxy.ts';
+import { testServers } from '../../../fixtures/servers.ts';
 
 const DOCUMENTS = 3000;
 const servers = await testServers();
