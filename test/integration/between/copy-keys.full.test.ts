@@ -109,7 +109,7 @@ test('what an older version cannot hold is named, and all else arrives', async (
   await fill(source, 10, true);
   const desk = await commandLineWith(servers, { prod: on(source), old: on(target) });
   const said = await desk.run(7, 'old', 'redis.copy-from', 'from=prod', 'keys=*');
-  assert.match(said, /Not copied: 1 key, such as "app:hash"\. Redis 6\.2/);
+  assert.match(said, /Not copied: 1 key, such as "app:hash"\. The value uses a feature that Redis 6\.2/);
   const { differences } = await desk.compare(8, 'prod', 'old');
   assert.deepEqual(
     differences.map(({ kind, name }) => [kind, name]),
