@@ -63,7 +63,7 @@ test('a channel that only the schedules name hears of the failure and of its end
   await s3.kill();
   const [failed, ...rest] = await messagesAt('02:00', '02:11', '05:30');
   assert.deepEqual([failed.result, rest], ['incomplete', []]);
-  assert.match(failed.text, /^Incomplete: Take a backup .*store s3.*cannot be reached/);
+  assert.match(failed.text, /^Incomplete: Take a backup .*store “s3”.*cannot be reached/);
   await s3.restart();
   assert.deepEqual(await eventsAt('12:11'), ['alert.over']);
 });
