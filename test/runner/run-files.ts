@@ -23,8 +23,8 @@ export interface RunOptions {
   onFile(file: string, results: readonly Result[], tookMs: number): void;
 }
 
-/** It ends what hangs; a slow machine does not come near it. */
-const LONGEST_TEST_MS = 15 * 60_000;
+/** It ends what hangs. On saturated processors, a proof of two minutes can take more than a quarter of an hour. */
+const LONGEST_TEST_MS = 25 * 60_000;
 const AFTER_FAILURE_MS = 150_000;
 const NO_TEST = 'None of its tests belongs to this suite. If all are of the full suite, name the file *.full.test.ts.';
 
