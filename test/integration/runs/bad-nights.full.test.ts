@@ -100,5 +100,5 @@ test('a backup that the bucket will never get is news, and the last message name
   await s3.restart();
   const [over, ...more] = await messagesAt('12:11');
   assert.deepEqual([over.event, over.holes, more], ['alert.over', [{ store: 's3', lost: [lost] }], []]);
-  assert.match(over.more, new RegExp(`s3 has a hole.*${lost}`));
+  assert.match(over.more, new RegExp(`“s3” has a hole.*${lost}`));
 });
