@@ -249,9 +249,10 @@ test('flushed queues come back after all other keys, and ahead of the jobs that 
   assert.deepEqual([await redis.lrange('key:5', 0, -1), await redis.dbsize()], [['new'], 1]);
 });
 
-test('the key that a failover writes to measure its pause is in no group of the ledger', async () => {
+test('the temporary keys of Marsad’s own runs are in no group of the ledger', async () => {
   const { redis, bench, settled, window } = await flushed((redis, key) => redis.set(key, 10));
-  for (const key of ['marsad:probe:run-1:{0}', 'report:1']) for (const count of numbers) await redis.set(key, count);
+  for (const key of [...['probe', 'benchmark', 'road', 'drill'].map((use) => `marsad:${use}:run-1`), 'report:1'])
+    for (const count of numbers) await redis.set(key, count);
   const ledgers = JSON.stringify(await ledgersOfRevert(bench.context, { from: window.from, to: await settled() }));
-  assert.deepEqual([ledgers.includes('report:'), ledgers.includes('marsad:probe')], [true, false]);
+  assert.deepEqual([ledgers.includes('report:'), ledgers.includes('marsad:')], [true, false]);
 });

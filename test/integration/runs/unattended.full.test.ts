@@ -84,7 +84,7 @@ test('a bucket that hangs does not keep the folder from its backup', async (t) =
   const { code, stdout, stderr } = await runMarsad(['run', 'backup.take', 'store=all'], {
     env: { ...env, ...site.secrets },
   });
-  assert.match(stdout + stderr, /s3 was left out.*did not answer/);
+  assert.match(stdout + stderr, /“s3” was left out.*did not answer/);
   assert.deepEqual([code, (await backupIdsIn(site, 'local')).length], [7, 5]);
 });
 

@@ -29,7 +29,7 @@ import { countExpiries } from './expiries.ts';
 import { loggedCommand } from './redis-writes.ts';
 import { isWithin, WriteTally } from './tally.ts';
 import { hullOf, STALL_MS, widened } from './traffic.ts';
-import { printableBytes, PROBE_KEY_PREFIX } from '../../../servers/redis/keys/key-name.ts';
+import { isTemporaryRunKey, printableBytes } from '../../../servers/redis/keys/key-name.ts';
 import { readRdbSourceServer } from '../../redis/replay/history.ts';
 
 export const AROUND_MS = 5 * 60_000;
@@ -192,7 +192,7 @@ export async function countStream(source: StreamToCount, periods: readonly TimeP
       if (command.kind === 'flush' || command.kind === 'swap') tally.add(loggedCommand(command, undefined, true));
       for (const write of command.writes) {
         const logged = loggedCommand(command, write, isAsked?.(command, write) ?? true);
-        if (!logged.shape.container.startsWith(PROBE_KEY_PREFIX)) tally.add(logged);
+        if (!isTemporaryRunKey(logged.shape.container)) tally.add(logged);
       }
     }
   }

@@ -4,7 +4,6 @@
 import { Redis } from 'ioredis';
 import { hasSlot, slotOfKey, type SlotRange } from '../../../../shared/slots.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
-import { PROBE_KEY_PREFIX } from '../../../servers/redis/keys/key-name.ts';
 import type { RedisSocketOptions } from '../../../servers/redis/redis-access.ts';
 import { redisTunnelOptions } from '../../../servers/redis/wire/open-socket.ts';
 import { OWN_TRAFFIC_MARKER_COMMAND } from '../../../servers/redis/wire/work-mark.ts';
@@ -56,7 +55,7 @@ export async function writeProbeCounter(client: Redis, key: string, counter: num
 /** A key that names its run and falls into one of the shard's slots. */
 function probeKey(ranges: readonly SlotRange[], runId: string): string {
   for (let tag = 0; ; tag += 1) {
-    const key = `${PROBE_KEY_PREFIX}${runId}:{${tag}}`;
+    const key = `marsad:probe:${runId}:{${tag}}`;
     if (ranges.length === 0 || hasSlot(ranges, slotOfKey(key))) return key;
   }
 }

@@ -60,5 +60,5 @@ export function escapeKeyName(bytes: Buffer): string {
 
 export const unescapeKeyName = (name: string): Buffer => Buffer.from(parseByteEscapes(name));
 
-/** A failover writes to such a key to measure how long clients wait. It holds nobody's data. */
-export const PROBE_KEY_PREFIX = 'marsad:probe:';
+/** A failover, a benchmark, a restart and a restore test write such keys to measure or mark a server. They hold nobody's data. */
+export const isTemporaryRunKey = (name: string): boolean => /^marsad:(?:probe|benchmark|road|drill):/.test(name);
