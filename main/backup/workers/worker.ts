@@ -4,7 +4,6 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { AppError } from '../../../shared/errors.ts';
 import { freeChunk } from '../../kit/garbage.ts';
 import { validateAndHashDocuments } from './validate-documents.ts';
-import { verifyBackupChunks } from './check-file.ts';
 import { receiveChunksInWorker } from './piece-port.ts';
 import { runDocumentHashTask, encodeBackupChunk } from './slab-tasks.ts';
 import type {
@@ -46,8 +45,11 @@ async function run(task: WorkerThreadTask): Promise<WorkerThreadResult> {
       return inspect(task);
     case 'pack':
       return encodeBackupChunk(task);
-    case 'check':
+    case 'check': {
+      // Its modules would double the time that a thread takes to start, and most threads never need them.
+      const { verifyBackupChunks } = await import('./check-file.ts');
       return verifyBackupChunks(task, receiveChunksInWorker(task.port), null);
+    }
   }
 }
 

@@ -23,6 +23,7 @@ const STAGES = [
   ['redis/create-redis-access.ts'],
   ['mongo/create-mongo-access.ts'],
   ['backup/workers/worker.ts'],
+  ['backup/workers/check-file.ts'],
 ];
 
 /**
