@@ -1,7 +1,7 @@
 // What a backup and the saved stream show about queues: names and types of keys, who was popped from, and the fields of documents.
 
 import { likelyQueuesFirst, type SampledCollection } from '../../inventory/collection-groups.ts';
-import type { KeySampler } from '../../inventory/key-sampler.ts';
+import { KeySampler, type SampledKeys } from '../../inventory/key-sampler.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { namespaceOf } from '../../servers/mongo/collections/names.ts';
 import { eachBsonField } from '../../servers/mongo/raw/bson.ts';
@@ -30,8 +30,23 @@ export interface NameReading {
   readonly signal: AbortSignal;
 }
 
+/** The plan, the preview and the run of one operation ask for the same backup, which never changes. */
+let lastSample: { readonly files: string; readonly keys: SampledKeys } | undefined;
+
 /** Returns false if the time ran out. */
-export async function sampleBackupKeys(set: OpenedBackup, { sampler, untilMs, signal }: NameReading): Promise<boolean> {
+export async function sampleBackupKeys(set: OpenedBackup, reading: NameReading): Promise<boolean> {
+  const files = set.manifest.files.map(({ sha256 }) => sha256).join();
+  const known = lastSample?.files === files ? lastSample.keys : undefined;
+  const sampler = new KeySampler();
+  const isWhole = known !== undefined || (await readKeyNames(set, { ...reading, sampler }));
+  const keys = known ?? sampler.keys;
+  if (isWhole) lastSample = { files, keys };
+  for (const [database, own] of keys)
+    for (const { name, type, consumedBy } of own) reading.sampler.add(database, name, type, consumedBy);
+  return isWhole;
+}
+
+async function readKeyNames(set: OpenedBackup, { sampler, untilMs, signal }: NameReading): Promise<boolean> {
   let streams = 0;
   for (const { file, snapshotFile } of set.manifest.redis!.shards) {
     // Only a server can read such a file.
