@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import { programsFolder } from '../../../main/lab/programs/programs.ts';
@@ -144,9 +145,13 @@ test('after a total loss, the application signs in with the passwords that it ha
   assert.deepEqual(await changedUsers(), []);
   end!('SIGTERM');
   await service;
-  // The newest backup is one that somebody took by hand, without the users of admin.
+  // The newest backup is one that somebody took by hand, without the users of admin. It begins well after the last saved write of Redis, and
+  // while clients write to MongoDB.
   await old.mongo.db('shop').collection('orders').insertOne({});
-  await old.marsad('run', 'backup.take');
+  await old.redis.set('basket', 'late');
+  await delay(1500);
+  const visits = setInterval(() => void old.mongo.db('shop').collection('visits').insertOne({}), 100);
+  await old.marsad('run', 'backup.take').finally(() => clearInterval(visits));
   await Promise.all([old.set.stop(), old.node.stop()]);
   assert.match(await old.marsad('backups', 'recover'), /app@admin/, 'it needs no server');
 
@@ -168,7 +173,7 @@ test('after a total loss, the application signs in with the passwords that it ha
   await rescue.set.members[0]!.restart();
   assert.equal(await waitFor(() => placeOrder(rescue, 'report:first', 'shop')), 4);
   assert.equal(await rescue.redis.auth('app', 'second'), 'OK');
-  assert.equal(await rescue.redis.get('session'), 'kept');
+  assert.deepEqual(await rescue.redis.mget('session', 'basket'), ['kept', 'late'], printed);
   assert.doesNotMatch(await rescue.marsad('backups', 'recover'), /→.*accounts=/, 'servers with data keep their users');
 });
 

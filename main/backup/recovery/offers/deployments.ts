@@ -232,14 +232,16 @@ function joinStates(
   const { redisUntil, redisBranch, ...rest } = redis?.when ?? {};
   const isOfSet = redis !== undefined && redisUntil === undefined;
   if (mongo && isOfSet && redis.base !== mongo.base) return null;
-  const parameters = mongo
+  // A time would count for Redis too, whose saved writes end before the backup. The backup's own time needs no mention.
+  const mongoWhen = mongo && (isOfSet && mongo.when['until'] === mongo.base.mongo!.moment ? {} : mongo.when);
+  const parameters = mongoWhen
     ? {
         what: redis ? 'all' : 'mongo',
         mode: 'in-place',
-        ...mongo.when,
+        ...mongoWhen,
         ...redis?.when,
         // With a named backup, a restore to a time replaces only the collections that it is told to.
-        ...(isOfSet && 'until' in mongo.when && { collections: '*' }),
+        ...(isOfSet && 'until' in mongoWhen && { collections: '*' }),
       }
     : { what: 'redis', ...(redisUntil && { until: redisUntil }), ...(redisBranch && { branch: redisBranch }), ...rest };
   const accepted = acceptRestore(history, { from: history.source, ...parameters }, target);
