@@ -32,6 +32,8 @@ const BUDGET_BYTES = 140_000_000;
 const SMALL_PROCESS_BYTES = 260_000_000;
 /** Where little of the budget is garbage, the collections must not take most of the time. */
 const LEAST_GROWTH = 0.15;
+/** To return pages to the system takes a tenth of a second, which small work is spared. */
+const WORTH_RETURNING_BYTES = 12_000_000;
 
 /**
  * Keeps objects and buffers within a budget, until the result is disposed of. It is for work whose batches wait for a server or a file, and so
@@ -53,7 +55,15 @@ export function collectGarbageOverBudget(): Disposable {
     globalThis.gc?.({ type: 'minor' });
     leastBytes = usedBytes();
   }, BUSY_LOOK_EVERY_MS).unref();
-  return { [Symbol.dispose]: () => clearInterval(timer) };
+  const startBytes = getHeapStatistics().total_heap_size;
+  return {
+    [Symbol.dispose]() {
+      clearInterval(timer);
+      // An ordinary collection keeps the emptied pages, and the worker threads of the next work would come on top of them.
+      if (getHeapStatistics().total_heap_size > startBytes + WORTH_RETURNING_BYTES)
+        globalThis.gc?.({ type: 'major', flavor: 'last-resort' });
+    },
+  };
 }
 
 /** One round may leave more than the last. */
