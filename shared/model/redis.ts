@@ -40,7 +40,7 @@ export interface RedisSummary extends Disagreement, TrafficReport {
   readonly unevenUsers?: readonly AclUserMismatch[];
   /** A node has just refused clients, and the next readings tell whether that goes on. */
   readonly isUndecided?: true;
-  /** A node has refused a client or evicted a key since it started. Two readings close together could miss that it goes on. */
+  /** A node has refused a client or evicted a key since a console last saw that stop. Two readings close together could miss that it goes on. */
   readonly hasFailureCounts?: true;
   /** A node has served clients just now. Two readings close together could fall between their bursts. */
   readonly isBusy?: true;

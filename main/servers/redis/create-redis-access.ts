@@ -197,11 +197,13 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
           poller.answerOf,
           hasRead || tunnel ? 0 : performance.nodeTiming.idleTime - idleMs,
         );
+        const { hasFailureCounts: _settled, ...withoutFailures } = found.summary;
+        const summary = traffic.areRefusalsSettled(nodes) ? withoutFailures : found.summary;
         return {
           ...found,
           hints: [...(found.hints ?? []), ...traffic.hints(nodes)],
           tallies: redisTallies(nodes, poller.answerOf),
-          summary: { ...found.summary, ...report, ...(await unlisted.compareWith(found)) },
+          summary: { ...summary, ...report, ...(await unlisted.compareWith(found)) },
         };
       })
       .catch((error: unknown) => {

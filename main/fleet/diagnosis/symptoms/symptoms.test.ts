@@ -117,6 +117,20 @@ test('a few failures among many calls are named with their own code, and without
   assert.deepEqual(state.redis!.symptoms![0]!.codes, ['NOGROUP']);
 });
 
+test('the refused handshakes of a health check are no symptom, and an unknown command on each connection is one', () => {
+  const symptomWith = (hellosEach) => (errorsEach) =>
+    statesOf((second) => [
+      `total_connections_received:${second * 4}`,
+      stat('client|setname', second),
+      stat('hello', second * 3 * hellosEach),
+      `total_error_replies:${second * 3 * errorsEach}`,
+      `errorstat_ERR:count=${second * 3 * errorsEach}`,
+    ])[5]!.redis!.symptoms?.[0]?.kind;
+  const ERRORS = 'redis.client-errors';
+  assert.deepEqual([1, 2, 3].map(symptomWith(0)), [ERRORS, undefined, ERRORS]);
+  assert.deepEqual([1, 2, 3, 4].map(symptomWith(1)), [undefined, undefined, undefined, ERRORS]);
+});
+
 test('a fleet of 400 nodes is judged in turns, and says so', () => {
   const [traffic, nodes] = [new RedisTraffic(), Object.values(redisReading(200).nodes)];
   const reports = Array.from({ length: 31 }, (_, second) =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EVER_FAILED, growsFasterThan, TrafficWatch } from './traffic-watch.ts';
+import { EVER_FAILED, growsFasterThan, REFUSALS, TrafficWatch } from './traffic-watch.ts';
 
 const RULES = { symptoms: [growsFasterThan('redis.client-errors', 'errors', 1)] };
 
@@ -26,4 +26,26 @@ test('errors that go on are found by every call, also after a quiet one', () => 
   const stored = new Map();
   fleet(stored, () => 500);
   for (const before of [510, 600]) assert.equal(fleet(stored, (atMs) => before + atMs / 100)[1], 1);
+});
+
+test('refusals count as settled once a call has seen them stop, and until there is another', () => {
+  const stored = new Map();
+  const store = { of: (server) => stored.get(server), note: (server, settled) => stored.set(server, settled) };
+  const isSettledAtFirst = ([first, second]) => {
+    const watch = new TrafficWatch(RULES, store);
+    const poll = (atMs, count) =>
+      watch.take({ server: 'a:1', atMs, life: '', counters: () => new Map([[REFUSALS, count]]) });
+    poll(0, first);
+    const { areRefusalsSettled } = watch;
+    poll(1000, second);
+    return areRefusalsSettled;
+  };
+  const calls = [
+    [4, 5],
+    [5, 5],
+    [5, 5],
+    [6, 6],
+    [6, 6],
+  ];
+  assert.deepEqual(calls.map(isSettledAtFirst), [false, false, true, false, true]);
 });

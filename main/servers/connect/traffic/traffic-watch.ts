@@ -25,6 +25,9 @@ export function hintsOf(
 /** Where this counter has grown since it was last settled, a new console always measures, because a long healthy past hides recent failures in the totals. */
 export const EVER_FAILED = 'everFailed';
 
+/** The sum of refusals and evictions. The watch does not judge it, and only tells whether it has grown since it was last settled. */
+export const REFUSALS = 'refusals';
+
 export type Counters = ReadonlyMap<string, number>;
 
 /** By how much the counters grew in a period. */
@@ -87,6 +90,8 @@ export const ERRORS_RECUR_MS = 40_000;
 export class TrafficWatch {
   report: TrafficReport = {};
   suspicions: Readonly<Record<string, boolean>> = {};
+  /** An earlier console has seen all of the server's {@link REFUSALS}, and that they had stopped. */
+  areRefusalsSettled = false;
   readonly #rules: TrafficRules;
   #samples: Sample[] = [];
   #sparseSamples: Sample[] = [];
@@ -116,13 +121,17 @@ export class TrafficWatch {
     const first = samples[0]!;
     const middles = samples.filter((each) => Math.min(each.atMs - first.atMs, atMs - each.atMs) >= HALF_MS.least);
     const middle = middles[middles.length >> 1];
+    this.areRefusalsSettled = false;
     if (middle === undefined) {
       const start = startBefore(now, this.#settled?.of(server), life);
+      this.areRefusalsSettled = growthBetween(start, now).of(REFUSALS) === 0;
       const wasSuspicious =
         this.report.isMeasuring || growthBetween(start, now).of(EVER_FAILED) > 0 || this.#judge(start, now).length > 0;
       // A first half without a finding settles it.
       const isDoubtful = this.#judge(first, now).length > 0 || (wasSuspicious && atMs - first.atMs < HALF_MS.least);
-      if (this.report.isMeasuring && !isDoubtful)
+      const haveRefusalsStopped =
+        !this.areRefusalsSettled && atMs - first.atMs >= SAMPLE_MS && growthBetween(first, now).of(REFUSALS) === 0;
+      if ((this.report.isMeasuring || haveRefusalsStopped) && !isDoubtful)
         this.#settled?.note(server, { life, counters: Object.fromEntries(now.counters) });
       return (this.report = isDoubtful ? { isMeasuring: true } : {});
     }

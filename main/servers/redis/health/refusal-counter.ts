@@ -62,9 +62,10 @@ export function isRefusalCode(code: string): boolean {
   return KNOWN.has(code);
 }
 
-/** True if the server has ever answered with an error that may be a refusal. */
-export function hasClientRefusalErrors(errors: Counts): boolean {
-  return [...errors.keys()].some((code) => !ORDINARY.has(code));
+/** How often the server has evicted a key, or answered with an error that may be a refusal. */
+export function refusalsAndEvictionsIn(info: RedisInfo): number {
+  const refusals = [...parseErrorStats(info)].filter(([code]) => !ORDINARY.has(code));
+  return sum(refusals) + (numericInfoField(info, 'evicted_keys') ?? 0);
 }
 
 /** Clients follow or expect these, or another problem reports them. */

@@ -18,7 +18,7 @@ import {
 } from '../reading/parse-info.ts';
 import {
   parseErrorStats,
-  hasClientRefusalErrors,
+  refusalsAndEvictionsIn,
   isMonitoringCommand,
   ClientRefusalCounter,
   parseRejectedCalls,
@@ -114,7 +114,7 @@ export class NodeServingCheck {
     return {
       refusals: [...byState, ...(await this.#withUsers(counted))],
       isUndecided: byState.length === 0 && (this.#counter.isUndecided || isPaused),
-      hasFailureCounts: hasClientRefusalErrors(errors) || (numericInfoField(info, 'evicted_keys') ?? 0) > 0,
+      hasFailureCounts: refusalsAndEvictionsIn(info) > 0,
       isBusy: (numericInfoField(info, 'instantaneous_ops_per_sec') ?? 0) >= MIN_BUSY_OPS_PER_SECOND,
       isPastValidity: isReplicaValidityExpired(info, settings),
       deniedWork: this.#counter.deniedWork,

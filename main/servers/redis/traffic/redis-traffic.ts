@@ -98,6 +98,10 @@ export class RedisTraffic {
     return joinTrafficReports([{ ...rest, ...ofNodes }, ...stalls, ...ofShards]);
   }
 
+  areRefusalsSettled(nodes: readonly RedisNode[]): boolean {
+    return nodes.every(({ id }) => this.#nodes.get(id)?.counters.areRefusalsSettled);
+  }
+
   hints(nodes: readonly RedisNode[]): readonly Hint[] {
     if (nodes.length >= MANY_NODES) return [];
     return nodes.flatMap(({ id, presence }) =>

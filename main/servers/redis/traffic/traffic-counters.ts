@@ -1,7 +1,7 @@
 // Reads from INFO the counters that the traffic rules judge. Pure.
 
-import { EVER_FAILED, type Counters } from '../../connect/traffic/traffic-watch.ts';
-import { isMonitoringCommand, parseErrorStats } from '../health/refusal-counter.ts';
+import { EVER_FAILED, REFUSALS, type Counters } from '../../connect/traffic/traffic-watch.ts';
+import { isMonitoringCommand, parseErrorStats, refusalsAndEvictionsIn } from '../health/refusal-counter.ts';
 import {
   closedConnectionsIn,
   infoFieldsWithPrefix,
@@ -83,6 +83,7 @@ export function countersIn(info: RedisInfo, { source, idleTimeoutSeconds = 0 }: 
     add('micros', micros);
   }
   for (const [code, count] of parseErrorStats(info)) add(`code:${code}`, count);
+  add(REFUSALS, refusalsAndEvictionsIn(info));
   if (info.get('role') === 'master') add('flushes', flushesIn(info));
   // Each probe closes one connection, and lists the clients once.
   add('closed', closedConnectionsIn(info) - callsIn(info, 'client|list') - callsIn(info, 'client'));
@@ -117,6 +118,9 @@ export function countersIn(info: RedisInfo, { source, idleTimeoutSeconds = 0 }: 
   add(EVER_FAILED, counters.get('calls:watch') ?? 0);
   add('errors', figure('total_error_replies'));
   add('connections', figure('total_connections_received'));
+  // Marsad names each of its own.
+  add('unnamedConnections', figure('total_connections_received') - callsIn(info, 'client|setname'));
+  add('hellos', callsIn(info, 'hello'));
   add('clients', figure('connected_clients'));
   add('dropped', figure('evicted_clients'));
   for (const buffer of ['output', 'query']) add('dropped', figure(`client_${buffer}_buffer_limit_disconnections`));

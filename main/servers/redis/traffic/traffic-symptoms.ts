@@ -70,7 +70,13 @@ const clientErrors: TrafficRule = (growth) => {
     };
   }
   // A command that the server does not know has no statistics.
-  const unknown = of('errors') - of('attributed') - HANDSHAKE_ERRORS * Math.min(of('connections'), of('calls'));
+  const unattributed = of('errors') - of('attributed');
+  // After HELLO, libraries may also send CLIENT MAINT_NOTIFICATIONS, which only Redis Enterprise knows.
+  const hellos = of('hellos');
+  // A health check or a script connects, and sends nothing that counts as a call.
+  const beyondSetinfo = unattributed - HANDSHAKE_ERRORS * of('unnamedConnections');
+  if (beyondSetinfo >= 0 && beyondSetinfo <= hellos) return null;
+  const unknown = unattributed - hellos - HANDSHAKE_ERRORS * Math.min(of('connections'), of('calls'));
   const isBeyondHandshakes = isCommandFailing(
     Math.min(errors, unknown) - HANDSHAKE_ERRORS * of('connections'),
     of('calls'),
