@@ -179,7 +179,7 @@ test('a slot migration is sized by its own keys, and stops before the target nod
   assertEveryStepDone(await bench.run('redis.move-slots', small));
 });
 
-test('Valkey moves the keys of all databases @full', { skip: await lacksTestServer('valkey-9.1') }, async () => {
+test('Valkey moves the keys of all databases', { skip: await lacksTestServer('valkey-9.1') }, async () => {
   const settings = { 'cluster-databases': '4' };
   const { bench, owner, receiver } = await scene({ version: 'valkey-9.1', replicasPerPrimary: 0, settings });
   await fill(owner.client, '{b}', 3, 10);

@@ -92,7 +92,7 @@ test('a replica set with login, TLS, an arbiter and a hidden member elects the f
   await set.stop();
 });
 
-test('a set with a login starts also where another member wins its first election @full', async () => {
+test('a set with a login starts also where another member wins its first election', async () => {
   const spawned: ServerHandle[] = [];
   const starting = servers.mongoSet({
     name: 'overtaken-rs',

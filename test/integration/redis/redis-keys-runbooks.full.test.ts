@@ -286,7 +286,7 @@ test('one client is disconnected, and the replication never', async () => {
   });
 });
 
-test('Valkey, which keeps each slot by itself, loses the same keys @full', async () => {
+test('Valkey, which keeps each slot by itself, loses the same keys', async () => {
   const own = await servers.redisCluster({ version: 'valkey-9.1', replicasPerPrimary: 0 });
   const valkey = new Cluster(own.nodes.map(({ port }) => ({ host: '127.0.0.1', port })));
   servers.lifetime.add(() => valkey.disconnect());
