@@ -69,7 +69,7 @@ test('a slot left importing is told by every reading, whoever is asked for the m
   for (let tick = 0; tick < 6; tick += 1) {
     const reading = await access.read();
     asked.add(reading.summary.askedNode);
-    assert.match(problemsOf(reading).get('redis.slots-open')?.words ?? '', /^1 slot open. Slots 200 are/);
+    assert.match(problemsOf(reading).get('redis.slots-open')?.words ?? '', /^1 slot open\. .*importing: 200\)/);
   }
   assert.equal(asked.size, 6);
   await tell(handleOf(second!.primary), 'CLUSTER', 'SETSLOT', '200', 'STABLE');

@@ -68,8 +68,8 @@ test('a key scan, a backup and a key runbook of another console change neither h
   const [server] = (await watcher.app.call('redis.cacheReport', { profileId })).servers;
   assert.deepEqual([server!.hits, server!.misses], [100, 300]);
   const { rows, troubles } = await watcher.app.call('redis.commands', { profileId });
-  // Clients that greet with an unknown subcommand cause a few errors, too.
-  assert.ok((troubles![0]?.count ?? 0) < (await callsOf('readonly')));
+  // The handshake of this test's own client has up to three subcommands that the server does not know.
+  assert.ok((troubles![0]?.count ?? 0) <= 3, JSON.stringify(troubles));
   const senderOf = (name: string) => rows.find(({ command }) => command.startsWith(name))?.sender;
   assert.deepEqual(['GET', 'PTTL', 'MEMORY'].map(senderOf), ['applications', 'both', 'tools']);
 });
