@@ -199,6 +199,14 @@ test('a deleted document and key are found from Data and Keys, and come back @fu
   await answerOf(page).getByText('Continuous backup', { exact: true }).click();
   try {
     await expect(answerOf(page)).toContainText('to any second since');
+    // That sentence may be about MongoDB alone, and Redis' writes are saved only from its full backup on.
+    const onMs = Date.now();
+    const savesBoth = async (): Promise<boolean> => {
+      const askedMs = Date.now();
+      const { sides } = JSON.parse((await demo.marsad('backups', 'continuous', 'status', '--json')).output);
+      return sides.filter(({ rpoMs }) => askedMs - (rpoMs ?? Infinity) > onMs).length === 2;
+    };
+    await expect.poll(savesBoth).toBe(true);
     await users.insertMany([1, 2].map((_id) => ({ _id, email: `guest${_id}@example.com` })));
     await users.deleteMany({});
     await redis('SET', 'wish:421', 'a kettle');
