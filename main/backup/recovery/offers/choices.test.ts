@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { DataLossEvent } from '../../../../shared/model/timeline.ts';
-import { newestWholeBackup, stateToRecover, type SavedState } from './choices.ts';
+import { compareWithBackup, newestWholeBackup, stateToRecover, type SavedState } from './choices.ts';
 import { estimateContents, readContents, type ReplayOutline } from './contents.ts';
 
 const HOUR_MS = 3_600_000;
@@ -155,4 +155,18 @@ test('the keys before an event are told from the last count of the servers befor
     count: 1544,
     laterWrites: 2,
   });
+});
+
+test('saved writes come before the newest backup only if they go beyond its data', () => {
+  const set = { startedMs: 10_000, positions: { atMs: 14_000 }, mongo: { moment: '10:5' } } as unknown as BackupSet;
+  const ends = [{ atMs: 9500 }, { atMs: 13_999 }, { atMs: 14_001 }];
+  assert.deepEqual(
+    ends.map((end) => Math.sign(compareWithBackup(end, set))),
+    [-1, -1, 1],
+  );
+  assert.deepEqual(
+    ['10:4', '10:5', '10:6'].map((moment) => Math.sign(compareWithBackup({ atMs: 10_000, moment }, set))),
+    [-1, 0, 1],
+  );
+  assert.ok(compareWithBackup({ atMs: 9500 }, { startedMs: 10_000 } as BackupSet) < 0, 'a backup made by SCAN');
 });

@@ -2,6 +2,7 @@
 // state may be the one that nobody wants. Pure.
 
 import type { DatabaseKind } from '../../../../shared/backups/marks.ts';
+import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import { isBackupSizeAccepted, unacceptedBackupShrinks } from '../../../../shared/backups/shrink.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { DataLossEvent, RecoveryContents } from '../../../../shared/model/timeline.ts';
@@ -28,6 +29,21 @@ export function newestWholeBackup(sets: readonly BackupSet[], database: Database
   const partsOf = ({ mongo, redis }: BackupSet): number => (database === 'mongo' ? mongo!.collections : redis!.shards);
   const taken = sets.find(({ isAdopted }) => !isAdopted);
   return sets.find((set) => taken === undefined || partsOf(set) >= partsOf(taken));
+}
+
+export interface SavedWritesEnd {
+  readonly atMs: number;
+  /** Only MongoDB has one. */
+  readonly moment?: ClusterTime;
+}
+
+/** Positive if the saved writes go beyond the backup. A backup has its data from a later time than its start, so that time counts if it is known. */
+export function compareWithBackup(
+  { atMs, moment }: SavedWritesEnd,
+  { mongo, positions, startedMs }: BackupSet,
+): number {
+  if (moment === undefined) return atMs - (positions?.atMs ?? startedMs);
+  return mongo?.moment ? compareClusterTimes(moment, mongo.moment) : atMs - startedMs;
 }
 
 /** The backup that a shrunken one was compared with. */

@@ -21,12 +21,14 @@ import { readRecoveryUsers, restoreUsersParameters } from '../../users/recovery-
 import { readSavedHistory, type SavedHistory } from '../planner.ts';
 import { acceptRestore, unlessUnreadable } from './accept.ts';
 import {
+  compareWithBackup,
   fullerBackupId,
   hasLessThanHalfOf,
   hasLostMostOfBase,
   newestWholeBackup,
   stateToRecover,
   type SavedState,
+  type SavedWritesEnd,
 } from './choices.ts';
 import { baseOf, readContents } from './contents.ts';
 import { mongoTimeBefore, redisTimeBefore } from './mark-offers.ts';
@@ -40,7 +42,7 @@ interface State extends SavedState {
   readonly when: OfferedParameters;
 }
 
-interface SpanEnd extends Pick<State, 'when' | 'atMs'> {
+interface SpanEnd extends Pick<State, 'when'>, SavedWritesEnd {
   readonly branch: string | undefined;
 }
 
@@ -172,8 +174,9 @@ async function statesOf(
   const newest = newestWholeBackup(sound, database);
   const ends = endsOfSpans(history, database);
   const [end, ...earlierEnds] = ends;
-  if (end && end.atMs + 1000 > (newest?.startedMs ?? 0)) await add(end.when, end.atMs);
-  else if (end) earlierEnds.unshift(end);
+  const order = end && newest ? compareWithBackup(end, newest) : 1;
+  if (end && order > 0) await add(end.when, end.atMs);
+  if (end && order < 0) earlierEnds.unshift(end);
   if (states.length === 0 && newest) await add({ set: newest.id }, newest.startedMs);
   const [last] = states;
   if (last === undefined) return [];
@@ -217,6 +220,7 @@ function endsOfSpans({ mongo, redis }: SavedHistory, database: DatabaseKind): Sp
     .map(({ to, branch }) => ({
       when: { until: to, ...(hasBranches && { branch }) },
       atMs: clusterTimeToMs(to),
+      moment: to,
       branch,
     }))
     .reverse();
@@ -232,16 +236,14 @@ function joinStates(
   const { redisUntil, redisBranch, ...rest } = redis?.when ?? {};
   const isOfSet = redis !== undefined && redisUntil === undefined;
   if (mongo && isOfSet && redis.base !== mongo.base) return null;
-  // A time would count for Redis too, whose saved writes end before the backup. The backup's own time needs no mention.
-  const mongoWhen = mongo && (isOfSet && mongo.when['until'] === mongo.base.mongo!.moment ? {} : mongo.when);
-  const parameters = mongoWhen
+  const parameters = mongo
     ? {
         what: redis ? 'all' : 'mongo',
         mode: 'in-place',
-        ...mongoWhen,
+        ...mongo.when,
         ...redis?.when,
         // With a named backup, a restore to a time replaces only the collections that it is told to.
-        ...(isOfSet && 'until' in mongoWhen && { collections: '*' }),
+        ...(isOfSet && 'until' in mongo.when && { collections: '*' }),
       }
     : { what: 'redis', ...(redisUntil && { until: redisUntil }), ...(redisBranch && { branch: redisBranch }), ...rest };
   const accepted = acceptRestore(history, { from: history.source, ...parameters }, target);
