@@ -269,6 +269,17 @@ test('problems that do not cause each other have their own alerts, headlines and
   assert.equal(new Set(watched(story, 9).episodes.map(({ id }) => id)).size, 3);
 });
 
+test('a failing store does not explain continuous backup that no console runs', () => {
+  const store: Problem = { ...problem('backup.store'), causes: ['store:second'] };
+  const behind = problem('backup.rpo', 10 * MINUTE_MS);
+  const began = [5, 'began', 'backup.store'];
+  assert.deepEqual(notified({ 0: [store], 10: [store, behind] }, 15), [began]);
+  assert.deepEqual(notified({ 0: [store], 10: [store, { ...behind, causes: ['console'] }] }, 15), [
+    began,
+    [11, 'also', 'backup.rpo'],
+  ]);
+});
+
 test('a lost node explains what happens in its own shard, and nothing else', () => {
   const dead = on('a2', 'redis.node-down', 1);
   const later = [

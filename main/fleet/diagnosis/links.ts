@@ -79,6 +79,8 @@ export function isLostServerUnlisted(problem: Problem, { redisNodes, mongoMember
 export type ShardOfNode = (nodeId: string) => string | null;
 
 export function canCause(cause: ProblemFinding, effect: ProblemFinding, shardOf: ShardOfNode): boolean {
+  // What the two problems name as their causes is better evidence than what their kinds usually do.
+  if (cause.causes && effect.causes?.every((each) => !cause.causes!.includes(each))) return false;
   const { near, anywhere } = diagnosisRowOf(cause);
   const { follows, isSymptom, anywhere: ownEffects } = diagnosisRowOf(effect);
   if (matchesProblem(anywhere, effect) || matchesProblem(follows, cause)) return true;

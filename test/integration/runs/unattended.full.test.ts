@@ -109,8 +109,7 @@ test('a retry sends a message only if it ends in a new way', async () => {
 
 test('continuous backup that stands still is reported without a console', async () => {
   await marsad('backups', 'continuous', 'on', ...SURE);
-  // For an hour, the store's alert of 02:00 would explain it.
-  await machine.at('03:02');
+  await machine.at('03:00');
   assert.match(takeMessages(), /Continuous backup of \w+ is more than/);
   await marsad('backups', 'continuous', 'off', ...SURE);
 });
