@@ -113,6 +113,8 @@ export interface ActStep<Context = ServerContext> extends StepBase<Context> {
   readonly retry?: StepRetryPolicy;
   /** True if it finds out by itself what is left to do. It is then run once more if the servers do not show it as done. */
   readonly goesOn?: boolean;
+  /** True if it works on backup files alone. The harm check then takes no sample for it before the next act. */
+  readonly touchesNoServer?: boolean;
   /** A state that clients notice, and that only a later command of Marsad ends. The plan warns that it lasts while the console is away. */
   readonly leavesMeanwhile?: PassingState | readonly PassingState[] | undefined;
   /** True if the counts in its result include what earlier tries did. Otherwise a run that takes it up again says that they may not. */

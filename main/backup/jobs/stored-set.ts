@@ -45,6 +45,7 @@ export const openRemoteBackupStep = (set: string, from: string, how: 'anew' | 'o
     id: 'fetch',
     title: text('act.fetch', { store: from }),
     cancellable: true,
+    touchesNoServer: true,
     async act(context) {
       const store = await context.backups.find(from);
       const header = backupHeaderOf(await store.document(set));

@@ -3,7 +3,6 @@
 import { belongsTogether, type DataGroup, type Inventory } from '../../../shared/model/apps/inventory.ts';
 import { keyFamilyPattern } from '../../servers/redis/keys/key-family.ts';
 import { compileKeyPattern } from '../../servers/redis/keys/key-pattern.ts';
-import { primariesOf } from '../../servers/redis/reading/read-with-retry.ts';
 import type { ServerContext } from '../../steps/step.ts';
 import { readInventory } from '../inventory.ts';
 import { groupsMatching, hasId, holdsEntries, keyGroupFinder, type SampledKey } from '../key-groups.ts';
@@ -19,7 +18,7 @@ import {
   type AffectedGroup,
   type KeysChange,
 } from './affected.ts';
-import { hasConsumers, readCommandCalls } from '../lookups.ts';
+import { readConsumerEvidence, type ConsumerEvidence } from './consumers.ts';
 
 const FIRST_WATCH_MS = 1200;
 /** Redis counts the idle time of a client in whole seconds. */
@@ -33,8 +32,15 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
     (change.database ?? database) === database &&
     fits.some((each) => each(key)) &&
     (change.isChosen?.(key, database) ?? true);
-  const old = await withPossibleQueues(context, change.old?.keys ?? new Map(), isChosen);
+  const saved: SampledKeys = change.old?.keys ?? new Map();
+  let consumers: Promise<ConsumerEvidence> | undefined;
+  const readConsumers = (): Promise<ConsumerEvidence> => (consumers ??= readConsumerEvidence(context));
+  const old = hasEntries(saved, isChosen)
+    ? await withPossibleQueues(context, saved, isChosen, await readConsumers())
+    : saved;
   const isPartial = change.old?.isWhole === false;
+  const mayHideQueue = async (keys: SampledKeys, known?: readonly Queue[]): Promise<boolean> =>
+    hasEntries(keys, isChosen, known) && (await readConsumers()).isPossible;
 
   if (change.old && !change.reachesNewer) {
     const groupOf = keyGroupFinder(groupSampledKeys(old, marks).filter(belongsTogether));
@@ -42,7 +48,7 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
       own.some(({ name }) => isChosen(name, database) && groupOf(database, name)),
     );
     const clients = () => readInventory(context, { depth: 'applications', systems: ['redis'] });
-    if (!isAnyQueue && !(hasEntries(old, isChosen) && hasApplications(await clients()))) return { isPartial };
+    if (!isAnyQueue && !((await mayHideQueue(old)) && hasApplications(await clients()))) return { isPartial };
   }
   for (let watchMs = 0; ; watchMs = watchMs === 0 ? FIRST_WATCH_MS : LONGEST_POLL_MS) {
     const keys = new Map(old);
@@ -61,7 +67,8 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
     }));
     const isUnsure =
       groups.some((group) => group.use !== 'seen' && mustStopFor(change, group)) ||
-      (hasEntries(changed, isChosen, groups) && (watchMs === 0 || (await hidesQueue(context, inventory))));
+      ((await mayHideQueue(changed, groups)) &&
+        (watchMs === 0 || hasUnexplainedPops(await readConsumers(), inventory)));
     const isRefused = inventory.gaps.some(({ command }) => command === 'MONITOR');
     const mayWatch = needsWorkersStopped(change) && hasApplications(inventory) && !isRefused;
     if (isUnsure && mayWatch && watchMs < LONGEST_POLL_MS) continue;
@@ -71,10 +78,9 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
 
 type IsChosen = NonNullable<KeysChange['isChosen']>;
 
-/** The servers have served pops that no known queue explains. Its worker may be busy with a job during a short watch. */
-async function hidesQueue({ redis, signal }: ServerContext, { groups }: Inventory): Promise<boolean> {
-  if (groups.some(({ purpose }) => purpose === 'queue')) return false;
-  return hasConsumers(await readCommandCalls(redis!, await primariesOf(redis!), signal));
+/** The worker of an unknown queue may be busy with a job during a short watch. */
+function hasUnexplainedPops({ hasPops }: ConsumerEvidence, { groups }: Inventory): boolean {
+  return hasPops && !groups.some(({ purpose }) => purpose === 'queue');
 }
 
 /** Only the traffic shows whether such a key is a queue. Those with ids in their names are each one user's. */
@@ -96,6 +102,7 @@ async function withPossibleQueues(
   { redis, signal }: ServerContext,
   old: SampledKeys,
   isChosen: IsChosen,
+  { listNodeIds }: ConsumerEvidence,
 ): Promise<SampledKeys> {
   const queues = groupSampledKeys(old, []).filter(({ purpose }) => purpose === 'queue');
   const queueOf = keyGroupFinder(queues);
@@ -106,15 +113,12 @@ async function withPossibleQueues(
       .filter(({ name }) => isChosen(name, database) && !queueOf(database, name))
       .slice(0, MAX_LISTS);
     if (lists.length === 0) continue;
-    const questions = [['INFO', 'commandstats'], ['INFO', 'clients'], ...lists.map(({ name }) => ['EXISTS', name])];
-    const asking = (await primariesOf(redis!)).map(({ id }) =>
-      redis!.inDatabase(database).pipeline(id, questions, { signal }),
-    );
+    const questions = lists.map(({ name }) => ['EXISTS', name]);
+    const asking = listNodeIds.map((id) => redis!.inDatabase(database).pipeline(id, questions, { signal }));
     // The server that owns a key answers for it. A database that the servers lack has no workers.
-    for (const [pops, clients, ...exist] of await Promise.all(asking.map((each) => each.catch(() => []))))
-      if (/^cmdstat_(?:b?[lr]pop|b?rpoplpush|b?lmove|b?lmpop):|^blocked_clients:[1-9]/m.test(`${pops}\n${clients}`))
-        for (const [index, key] of lists.entries())
-          if (exist[index] === 0 || (exist[index] === 1 && queues.length === 0)) possible.add(key);
+    for (const exist of await Promise.all(asking.map((each) => each.catch(() => []))))
+      for (const [index, key] of lists.entries())
+        if (exist[index] === 0 || (exist[index] === 1 && queues.length === 0)) possible.add(key);
   }
   return new Map(
     [...old].map(([database, own]) => [

@@ -179,3 +179,17 @@ test('an idle client whose last command was a pop does not keep a restore from p
   assertDone(restore);
   assert.match(JSON.stringify(restore.steps), /prove\.(?:done|sampled)"/);
 });
+
+test('a restore of a sorted set watches the traffic only once the server has served a pop', async (t) => {
+  const { lifetime, connection, bench, send } = await openSite(t);
+  await send('zadd ranking 1 a 2 b');
+  await bench.take();
+  const application = new Redis(connection);
+  lifetime.add(() => application.disconnect());
+  async function isWatchedAfter(command: 'zcard' | 'zpopmin'): Promise<boolean> {
+    await application[command]('ranking');
+    await bench.plan('backup.restore', { set: 'newest', redisConflict: 'replace' });
+    return (await application.info('commandstats')).includes('cmdstat_monitor');
+  }
+  assert.deepEqual([await isWatchedAfter('zcard'), await isWatchedAfter('zpopmin')], [false, true]);
+});

@@ -22,6 +22,7 @@ export const verifyOplogSlicesStep = (data: RestorePlanData, replayOf: PlannedOp
     id: 'verify-oplog',
     title: text('act.verifyOplog'),
     cancellable: true,
+    touchesNoServer: true,
     async act(context) {
       const bytes = await verifyOplogSlices(context, data, replayOf);
       return text('verifyOplog.done', { slices: replayOf.slices.length, bytes });

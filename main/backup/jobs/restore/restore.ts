@@ -153,6 +153,7 @@ const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestorePlanData):
     id: 'verify-set',
     title: text('act.verify'),
     cancellable: true,
+    touchesNoServer: true,
     async act(context) {
       const startedMs = context.clock.now();
       const { files: source, manifest } = await openPlannedBackup(context, { set, fetchFrom });

@@ -169,7 +169,7 @@ export function startHarmCheck({
       if (isUnforeseeable || isUndecided()) await decide(isUnforeseeable ? AFTER_COMMAND_MS : 0, signal);
       else if (previousAct !== null && isStale(await opening)) await decide(0, signal);
       assertNoHarm();
-      previousAct = step;
+      if (step.kind !== 'act' || !step.touchesNoServer) previousAct = step;
     },
     assertNoHarm,
     async finish(signal) {
