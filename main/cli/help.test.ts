@@ -76,6 +76,8 @@ test('a renamed command is loaded by its old name', async () => {
 for (const [language, line, words] of [
   ['en', 'fleet --all --profile shop', 'error: --all cannot be used with --profile <id>'],
   ['en', 'audit --sarch x', 'error: unknown option --sarch\nDid you mean --search?'],
+  ['en', 'cache-advice --mark --profile shop', 'error: --mark <families...> needs a value'],
+  ['en', 'audit --search --profile=shop', 'error: --search <words> needs a value'],
   ['en', 'lab load half', 'error: half is not a valid value. Choose one of: on, off'],
   ['en', 'audit --format txt', 'error: txt is not a valid value. Choose one of: json, csv, pdf'],
   ['ar', 'runs show', 'خطأ: ينقص هذا المدخل: <run>'],

@@ -42,7 +42,7 @@ export async function createProgram(): Promise<Command> {
 
 /** Loads only the commands that `words` name. The others are mere headings, which serve help, suggestions and the Tab key. */
 export async function createCliProgramForArgs(words: readonly string[]): Promise<Command> {
-  const program = emptyProgram();
+  const program = emptyProgram().hook('preAction', (_, command) => refuseOptionAsValue(command, words));
   const allHeadings = await cacheUntilCodeChanges('commands', spokenLanguage(), readHeadings);
   for (const [index, { group, load }] of CLI_COMMAND_LOADERS.entries()) {
     program.commandsGroup(group);
@@ -96,6 +96,17 @@ function addHeading(program: Command, heading: Heading): void {
     .aliases(aliases)
     .description(description);
   if (hasOptions) command.option('--json'); // any option makes the help say "[options]"
+}
+
+/** Commander takes any word for an option's value, so a forgotten value would swallow `--profile`, and the command would use another connection. */
+function refuseOptionAsValue(command: Command, words: readonly string[]): void {
+  const optionOf = (word = '') => command.options.find(({ long }) => long === word);
+  for (const [at, word] of words.entries()) {
+    if (word === '--') return;
+    const option = optionOf(word);
+    if (option?.required && optionOf(words[at + 1]?.split('=')[0]))
+      command.error(`option '${option.flags}' argument missing`, { code: 'commander.optionMissingArgument' });
+  }
 }
 
 /** `words`: behind `marsad`. The exit code is set on the process. */
