@@ -205,6 +205,11 @@ test('a script gets no key that it did not bring, and a stored schedule keeps it
   assert.equal((await site.json('backups')).sets[0].isEncrypted, true);
 
   await site.marsad('backups', 'policy', '--encrypt', 'off');
+  const drills = async () =>
+    (await site.json('backups', 'policy')).schedules.filter(({ runbookId }) => runbookId === 'backup.drill');
+  await site.marsad('schedule', 'remove', (await drills())[0].id);
+  await site.marsad('backups', 'policy', '--users', 'all');
+  assert.deepEqual(await drills(), [], 'a policy without a restore test stays so');
   await site.marsad('schedule', 'remove', schedules[0].id);
   await atTerminal(site, ['backups', 'policy', '--at', '02:00'], (said) =>
     /\[Y\/n\]|Enter the text/.test(said) ? '' : undefined,

@@ -213,7 +213,9 @@ async function scheduleChanges(
     enabled: true,
   };
   const hasRetention = profile.stores.some(({ keep }) => keep !== undefined);
-  const hasDrill = schedules.some(({ runbookId }) => runbookId === 'backup.drill');
+  // A policy that was set up without a restore test has no schedule for one, and keeps that choice too.
+  const hasDrillChoice =
+    old?.parameters['store'] === ALL_BACKUP_STORES || schedules.some(({ runbookId }) => runbookId === 'backup.drill');
   const drill = { runbookId: 'backup.drill', name: t('policy.drill'), enabled: options.drill !== 'off' } as const;
   const wanted = [
     { id: old?.id ?? null, schedule: backup },
@@ -222,7 +224,7 @@ async function scheduleChanges(
       name: t('policy.retain'),
       enabled: hasRetention,
     }),
-    ...(options.drill === undefined && hasDrill ? [] : companionChanges(backup, schedules, drill)),
+    ...(options.drill === undefined && hasDrillChoice ? [] : companionChanges(backup, schedules, drill)),
   ];
   const changes: ScheduleChange[] = [];
   for (const change of wanted) {
