@@ -47,7 +47,7 @@ export const jobOf = (file: string): Job => JOBS.find((job) => JOB_PATTERNS[job]
 
 /** A long file that begins last leaves a core idle. */
 const LONGEST = [
-  /proofs/,
+  /proofs|failing-first-store/,
   /\/(?:redis-nodes|mongo-(?:members|reindex|insight)|rehearsal|examples|shop-and-faults|apps|road|package)\.full/,
   /\/(?:offers-redis|revert-(?:redis-merge|flush|marks))\.full/,
   /\/(?:cli|redis-until|redis-acl|redis-rename-keys|backup-drill|backup-cut-over|before-the-day)\.full/,

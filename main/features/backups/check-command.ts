@@ -58,7 +58,7 @@ export function registerCheck(backups: Command): void {
       };
     },
     lines: ({ ok, stores, problems }, draw) => [
-      t(ok ? 'check.ok' : 'check.failed'),
+      t(!ok ? 'check.failed' : problems.length > 0 ? 'check.okWithProblems' : 'check.ok'),
       '',
       ...stores.flatMap((store) => {
         const hole = describeStoreHole(store.lost);
