@@ -197,6 +197,8 @@ export interface Problem {
   readonly cure?: readonly CureStep[];
   /** The id of the problem that this one follows from. */
   readonly causedBy?: string;
+  /** It may only coincide with the problem of `causedBy`, so it keeps its own description. */
+  readonly mayCoincide?: true;
   /** Problems of backups and schedules that name the same causes share one alert. See `FAILURE_CAUSES`. */
   readonly causes?: readonly string[];
   /** What the servers say about it, where no known cause fits. */

@@ -146,9 +146,9 @@ function explainedBy(root: ProblemFinding, symptom: ProblemFinding): ProblemFind
   return {
     ...effect,
     causedBy: root.id,
-    ...(!diagnosisRowOf(symptom).isSymptom && {
-      cause: engineText('diagnosis.follows', { cause: engineTextToWording(root.title) }),
-    }),
+    ...(diagnosisRowOf(symptom).isSymptom
+      ? { mayCoincide: true }
+      : { cause: engineText('diagnosis.follows', { cause: engineTextToWording(root.title) }) }),
   };
 }
 

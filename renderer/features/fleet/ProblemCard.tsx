@@ -99,11 +99,21 @@ export function ProblemEffects({ effects }: { readonly effects: readonly Problem
       isOpen={effects.length <= MOST_OPEN_EFFECTS}
     >
       {effects.map((effect) => (
-        <p key={effect.id} className="row gap-6 small">
-          <HealthIcon health={effect.health} /> {sayText(effect.title)}
-        </p>
+        <Effect key={effect.id} effect={effect} />
       ))}
     </Disclosure>
+  );
+}
+
+function Effect({ effect: { health, title, cause, mayCoincide } }: { readonly effect: Problem }) {
+  const details = useTextWithRunbookTitle(cause);
+  return (
+    <>
+      <p className="row gap-6 small">
+        <HealthIcon health={health} /> {sayText(title)}
+      </p>
+      {mayCoincide && <p className="small ps-18">{sayText(details)}</p>}
+    </>
   );
 }
 
