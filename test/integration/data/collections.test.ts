@@ -40,9 +40,14 @@ test('a dropped collection comes back with its documents, indexes and options, a
   const before = [await definitionOf('orders'), await orders.indexes()] as const;
   assert.equal(before[0].entry!.options!['collation'].locale, 'ar');
 
+  // Another test may have opened a change stream on these servers, and the plan warns of that. So this test always does.
+  const stream = orders.watch([], { maxAwaitTimeMS: 1 });
+  await stream.tryNext().finally(() => stream.close());
+
   const { plan } = await run('drop', 'orders');
+  assert.match(JSON.stringify(plan.warnings[0]), /resume token/);
   assert.deepEqual(
-    plan.warnings.map(({ key }) => key),
+    plan.warnings.slice(1).map(({ key }) => key),
     ['warning.views', 'warning.clients', 'warning.expires'],
   );
   assert.deepEqual(await names(), ['__dropped_1.orders', 'large']);

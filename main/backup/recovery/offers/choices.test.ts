@@ -158,14 +158,14 @@ test('the keys before an event are told from the last count of the servers befor
 });
 
 test('saved writes come before the newest backup only if they go beyond its data', () => {
-  const set = { startedMs: 10_000, positions: { atMs: 14_000 }, mongo: { moment: '10:5' } } as unknown as BackupSet;
+  const set = { startedMs: 10_000, positions: { atMs: 14_000 }, mongo: { moment: '10.5' } } as unknown as BackupSet;
   const ends = [{ atMs: 9500 }, { atMs: 13_999 }, { atMs: 14_001 }];
   assert.deepEqual(
     ends.map((end) => Math.sign(compareWithBackup(end, set))),
     [-1, -1, 1],
   );
   assert.deepEqual(
-    ['10:4', '10:5', '10:6'].map((moment) => Math.sign(compareWithBackup({ atMs: 10_000, moment }, set))),
+    ['10.4', '10.5', '10.6'].map((moment) => Math.sign(compareWithBackup({ atMs: 10_000, moment }, set))),
     [-1, 0, 1],
   );
   assert.ok(compareWithBackup({ atMs: 9500 }, { startedMs: 10_000 } as BackupSet) < 0, 'a backup made by SCAN');

@@ -327,7 +327,7 @@ test('a flush is one problem with its effects, dates from the flush, and is crit
   const board = withFleetProblems({ ...state, losses }, wellBackups);
   assert.partialDeepStrictEqual(board.problems, {
     'redis.data-lost': { health: 'critical', sinceMs: atMs, runbook: { id: 'backup.revert' } },
-    [`redis.heavy-shard/${nodeId(0)}`]: { causedBy: 'redis.data-lost' },
+    [`redis.heavy-shard/${nodeId(0)}`]: { causedBy: 'redis.data-lost', mayCoincide: true },
   });
   assert.equal(fleetSummary(board)[0]!.values!['count'], 1);
 });
