@@ -50,8 +50,11 @@ test('a revert names the keys that a restart of Redis has lost, and a second one
   const { settledMs, stop } = await followBench(bench, servers.lifetime);
   const from = new Date(await settledMs()).toISOString();
   await ask(redis, 'FLUSHALL');
-  await ask(redis, 'SAVE');
   const window = { from, to: new Date(await settledMs()).toISOString() };
+  // Redis comes back to this place in its stream, so the window must end before it. Even a PING after it is lost.
+  await ask(redis, 'SAVE');
+  await ask(redis, 'PUBLISH', 'lost', 'message');
+  await settledMs();
   hook.meanwhile = () =>
     stop()
       .then(() => redis.kill('SIGKILL'))
