@@ -1,0 +1,40 @@
+// What a server said, or why it said nothing. A verdict is made from evidence alone, so a refusal never passes for an empty list, and
+// a part never passes for the whole.
+
+import { AppError } from '../../shared/errors.ts';
+import { isUnanswered } from '../../shared/errors/retry.ts';
+import type { Wording } from '../../shared/text.ts';
+import { errorWordingWithHint } from './app-error.ts';
+
+/** `part`: a sample, or a reading that stopped early. It can show that something exists, and never that it does not. */
+export type Coverage = 'all' | 'part';
+
+export interface Read<Value> {
+  readonly state: 'read';
+  readonly value: Value;
+  readonly covers: Coverage;
+}
+
+export interface Unread {
+  /** `not-taken`: nobody asked. */
+  readonly state: 'refused' | 'unanswered' | 'not-taken';
+  /** Says what is missing, and names the grant or command that would settle it. */
+  readonly reason: Wording;
+}
+
+export type Evidence<Value> = Read<Value> | Unread;
+
+export const read = <Value>(value: Value, covers: Coverage = 'all'): Read<Value> => ({ state: 'read', value, covers });
+
+export const notTaken = (reason: Wording): Unread => ({ state: 'not-taken', reason });
+
+/** Any error other than a refusal or a missing answer is thrown, such as a cancellation. */
+export async function evidenceOf<Value>(reading: Promise<Value>): Promise<Evidence<Value>> {
+  try {
+    return read(await reading);
+  } catch (error) {
+    if (isUnanswered(error)) return { state: 'unanswered', reason: errorWordingWithHint(error) };
+    if (!(error instanceof AppError) || (error.code !== 'denied' && error.code !== 'unsupported')) throw error;
+    return { state: 'refused', reason: errorWordingWithHint(error) };
+  }
+}
