@@ -24,6 +24,5 @@ export { type Side, areSameServers, onMongoOf, requireSystem } from './between/s
 export { observeCutOver, recordedCutOverRenames, rollBackCutOver } from './mongo/in-place/cut-over.ts';
 export { shortRestoreId } from './mongo/in-place/restore-names.ts';
 export { registerRestoreId } from './mongo/in-place/restored-record.ts';
-export { dropCollection } from './mongo/restore/load-collection.ts';
 export { MemoryGuard } from './redis/restore/room-for-keys.ts';
 export { deniedRestoreCommands, readRestoreTargetLimits } from './redis/restore/target.ts';

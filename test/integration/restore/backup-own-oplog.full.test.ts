@@ -5,7 +5,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { BSON, type Document, Timestamp } from 'mongodb';
-import { compareDocumentIds, requireDocumentId } from '../../../main/backup/mongo/bson/id-order.ts';
+import { compareDocumentIds, requireDocumentId } from '../../../main/servers/mongo/raw/id-order.ts';
 import { dumpMongo } from '../../../main/backup/mongo/copy/dump-mongo.ts';
 import { listCollectionsToDump } from '../../../main/backup/mongo/copy/moment.ts';
 import { needsOplogReplay } from '../../../main/backup/mongo/oplog/saved-writes.ts';

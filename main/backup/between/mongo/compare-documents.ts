@@ -17,7 +17,7 @@ import {
 import { afterTransientError } from '../../../servers/mongo/transient-errors.ts';
 import { documentEntries, rawBsonDocument, rawBsonValue } from '../../../servers/mongo/values/documents.ts';
 import { formatMongosh, formatMongoshIndented } from '../../../servers/mongo/values/print.ts';
-import { compareDocumentIds, requireDocumentId } from '../../mongo/bson/id-order.ts';
+import { compareDocumentIds, requireDocumentId } from '../../../servers/mongo/raw/id-order.ts';
 import { differenceKindOf, type CompareOptions, type Part } from '../findings.ts';
 import { onMongoOf, type Side } from '../side.ts';
 import type { Reread, Suspects } from '../suspects.ts';

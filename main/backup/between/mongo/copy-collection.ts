@@ -20,8 +20,8 @@ import { insertRawDocuments } from '../../../servers/mongo/raw/insert-raw.ts';
 import { DUPLICATE_KEY, refusalName, sendWrites } from '../../../servers/mongo/raw/write-commands.ts';
 import { afterElection, afterTransientError } from '../../../servers/mongo/transient-errors.ts';
 import type { RunContext } from '../../context.ts';
-import { buildIndexes, type IndexBuildFailures } from '../../mongo/restore/build-indexes.ts';
-import { createCollection, dropCollection } from '../../mongo/restore/load-collection.ts';
+import { buildIndexes, type IndexBuildFailures } from '../../../servers/mongo/collections/build-indexes.ts';
+import { createCollection, dropCollection } from '../../../servers/mongo/collections/create-and-drop.ts';
 import { onMongoOf, type Side } from '../side.ts';
 import { idDocumentOf, readFound, readInIdOrder, type DocumentsBatch } from './read-documents.ts';
 

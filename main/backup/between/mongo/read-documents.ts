@@ -17,7 +17,7 @@ import { batchSizeOf, readRawCursorBatches, type RawBsonBatch } from '../../../s
 import { afterTransientError, isTransientMongoError } from '../../../servers/mongo/transient-errors.ts';
 import { rawBsonDocument } from '../../../servers/mongo/values/documents.ts';
 import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
-import { requireDocumentId } from '../../mongo/bson/id-order.ts';
+import { requireDocumentId } from '../../../servers/mongo/raw/id-order.ts';
 
 const CURSOR_NOT_FOUND = 43;
 /** Nothing is known of the documents' size yet. Later batches adapt to it. */

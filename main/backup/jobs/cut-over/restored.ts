@@ -4,7 +4,7 @@ import type { PlannedCommand } from '../../../../shared/model/run.ts';
 import { joinWordings, textsOf } from '../../../../shared/text.ts';
 import { findRestoresOnServer, type RestoreOnServer } from '../../mongo/in-place/find-restored.ts';
 import type { CutOverResult } from '../../mongo/in-place/put-in-place.ts';
-import type { IndexBuildFailures } from '../../mongo/restore/build-indexes.ts';
+import type { IndexBuildFailures } from '../../../servers/mongo/collections/build-indexes.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/names.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';

@@ -3,7 +3,7 @@
 import { minClusterTime } from '../../../../shared/backups/moment.ts';
 import type { CollectionReplay, BsonFileEntry, CollectionManifest, ManifestFileEntry } from '../../set/manifest.ts';
 import { combineContentHashes } from '../bson/content-hash.ts';
-import { dependsOnCollation, rangeBoundToId } from '../bson/id-order.ts';
+import { dependsOnCollation, rangeBoundToId } from '../../../servers/mongo/raw/id-order.ts';
 import type { ListedCollection } from '../../../servers/mongo/collections/list-collections.ts';
 import { commonClusterTime, type CopiedCollection, sumOfSegments } from './dump-collection.ts';
 import type { CollectionSegment } from './read-segments.ts';

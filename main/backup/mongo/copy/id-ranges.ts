@@ -1,7 +1,7 @@
 // Divides a large collection into ranges of _id for several cursors, and finds what of them is still to be read.
 
 import { MongoServerError, type MongoClient } from 'mongodb';
-import { idToRangeBound, requireDocumentId } from '../bson/id-order.ts';
+import { idToRangeBound, requireDocumentId } from '../../../servers/mongo/raw/id-order.ts';
 import type { IdRange } from '../../../servers/mongo/raw/raw-batches.ts';
 import { storageNamespaceOf, type ListedCollection } from '../../../servers/mongo/collections/list-collections.ts';
 import type { CollectionSegment } from './read-segments.ts';

@@ -7,7 +7,7 @@ import type { BackupWriteContext } from '../../set/file-writer.ts';
 import type { ManifestFileEntry } from '../../set/manifest.ts';
 import type { RateLimiter } from '../../workers/pace.ts';
 import { eachBsonDocument } from '../../../servers/mongo/raw/bson.ts';
-import { idToRangeBound, requireDocumentId, isMaxKey } from '../bson/id-order.ts';
+import { idToRangeBound, requireDocumentId, isMaxKey } from '../../../servers/mongo/raw/id-order.ts';
 import {
   type IdRange,
   type RawBsonBatch,

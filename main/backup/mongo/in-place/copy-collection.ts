@@ -15,9 +15,10 @@ import {
   type ListedCollection,
   readCollectionsByName,
 } from '../../../servers/mongo/collections/list-collections.ts';
-import { buildIndexes, type IndexBuildFailures } from '../restore/build-indexes.ts';
-import { createCollection, compareCollectionDigests, readCollectionDigest } from '../restore/load-collection.ts';
+import { buildIndexes, type IndexBuildFailures } from '../../../servers/mongo/collections/build-indexes.ts';
+import { compareCollectionDigests, readCollectionDigest } from '../restore/load-collection.ts';
 import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/names.ts';
+import { createCollection } from '../../../servers/mongo/collections/create-and-drop.ts';
 
 export interface CopyCollectionOptions {
   readonly client: MongoClient;

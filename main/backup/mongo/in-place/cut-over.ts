@@ -28,8 +28,8 @@ import {
   type RestoredRecord,
   readRestoredRecords,
 } from './restored-record.ts';
-import type { IndexBuildFailures } from '../restore/build-indexes.ts';
-import { dropCollection } from '../restore/load-collection.ts';
+import type { IndexBuildFailures } from '../../../servers/mongo/collections/build-indexes.ts';
+import { dropCollection } from '../../../servers/mongo/collections/create-and-drop.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { retry } from '../../../../shared/errors/retry.ts';

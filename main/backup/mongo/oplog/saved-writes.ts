@@ -6,7 +6,7 @@ import type { CollectionReplay, CollectionManifest } from '../../set/manifest.ts
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { readBackupFile } from '../../set/read-file.ts';
 import type { RawBsonField } from '../../../servers/mongo/raw/bson.ts';
-import { compareDocumentIds, requireDocumentId, rangeBoundToId } from '../bson/id-order.ts';
+import { compareDocumentIds, requireDocumentId, rangeBoundToId } from '../../../servers/mongo/raw/id-order.ts';
 import { DocumentSplitter } from '../../../servers/mongo/raw/split-documents.ts';
 import { collectionUuidOf, decodeOplogEntry, type OplogWrite } from './model/decode.ts';
 import { OplogEntry } from './model/oplog-entry.ts';

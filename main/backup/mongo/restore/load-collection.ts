@@ -1,6 +1,6 @@
-// Makes one collection of a set again: its options and its documents.
+// Loads the documents of one collection of a set, and compares them with the set.
 
-import { type Document, type MongoClient, MongoServerError } from 'mongodb';
+import type { MongoClient } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
 import { damaged } from '../../../kit/damage.ts';
 import { freeChunk } from '../../../kit/garbage.ts';
@@ -20,17 +20,12 @@ import { type DocumentBatch, splitDocumentBatches } from '../../../servers/mongo
 import { collectionDataFiles } from '../collections/data-files.ts';
 import { changeCollectionLimits, exceededCappedLimits } from '../../../servers/mongo/collections/limits.ts';
 import { findStorageNamespace, type StorageNamespace } from '../../../servers/mongo/collections/list-collections.ts';
-import {
-  withoutIcuVersion,
-  parseCollectionMetadata,
-  type CollectionMetadata,
-} from '../../../servers/mongo/collections/metadata.ts';
+import { parseCollectionMetadata, type CollectionMetadata } from '../../../servers/mongo/collections/metadata.ts';
 import type { Namespace } from '../../../servers/mongo/collections/names.ts';
 import { isPerItemMongoError, type RejectedDocumentsSummary } from '../../../servers/mongo/transient-errors.ts';
 import { refusalName } from '../../../servers/mongo/raw/write-commands.ts';
 
 const BATCHES_AT_ONCE = 2;
-const NAMESPACE_NOT_FOUND = 26;
 
 /** Where a collection of a set goes. */
 export type RestoreTargetNamespace = Namespace;
@@ -40,46 +35,6 @@ export async function readCollectionMetadata(
   { metadataFile }: CollectionManifest,
 ): Promise<CollectionMetadata> {
   return parseCollectionMetadata(await readBackupTextFile(set, metadataFile));
-}
-
-/**
- * Creates the empty collection, view or time series with its options. It leaves out the time after which documents expire: the server would
- * delete some before they are compared.
- */
-export async function createCollection(
-  client: MongoClient,
-  to: RestoreTargetNamespace,
-  { options }: CollectionMetadata,
-): Promise<void> {
-  const {
-    autoIndexId: _obsolete,
-    uuid: _uuid,
-    temp: _temp,
-    expireAfterSeconds: _later,
-    ...rest
-  } = withoutIcuVersion(options);
-  const run = (command: Document) => client.db(to.database).command({ ...command, writeConcern: { w: 'majority' } });
-  const { capped: _capped, size, max, ...uncapped } = rest;
-  // Only `convertToCapped` can give a clustered collection a size.
-  const isConverted = size !== undefined && rest['clusteredIndex'] !== undefined;
-  await run({ create: to.name, ...(isConverted ? uncapped : rest) });
-  if (isConverted) await run({ convertToCapped: to.name, size });
-  if (isConverted && max !== undefined) await run({ collMod: to.name, cappedMax: max });
-}
-
-/** Does nothing if there is no such collection. */
-export async function dropCollection(client: MongoClient, { database, name }: Namespace): Promise<void> {
-  const majority = { writeConcern: { w: 'majority' } };
-  try {
-    // A server refuses to drop stored functions, except as an entry of an oplog.
-    if (name === 'system.js')
-      await client
-        .db('admin')
-        .command({ applyOps: [{ op: 'c', ns: `${database}.$cmd`, o: { drop: name } }], ...majority });
-    else await client.db(database).command({ drop: name, ...majority });
-  } catch (error) {
-    if (!(error instanceof MongoServerError && error.code === NAMESPACE_NOT_FOUND)) throw error;
-  }
 }
 
 export interface RestoreDocumentsOptions {

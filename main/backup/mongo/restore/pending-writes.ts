@@ -4,7 +4,7 @@
 import { BSON, type MongoClient } from 'mongodb';
 import { encodeDocument, rawBsonDocument, rawBsonValue } from '../../../servers/mongo/values/documents.ts';
 import { buildBsonDocument, parseBsonFields, type RawBsonField } from '../../../servers/mongo/raw/bson.ts';
-import { findDocumentId } from '../bson/id-order.ts';
+import { findDocumentId } from '../../../servers/mongo/raw/id-order.ts';
 import { insertRawDocuments } from '../../../servers/mongo/raw/insert-raw.ts';
 import type { StorageNamespace } from '../../../servers/mongo/collections/list-collections.ts';
 import type { CapturedOplogWrite } from '../oplog/saved-writes.ts';

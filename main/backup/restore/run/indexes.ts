@@ -8,8 +8,7 @@ import {
 import { readCollectionsOfDatabases } from '../../../servers/mongo/collections/list-collections.ts';
 import { sum } from '../../../../shared/backups/rto/restore-time.ts';
 import { saveRestoreRecord } from '../../mongo/in-place/cut-over.ts';
-import { buildIndexes } from '../../mongo/restore/build-indexes.ts';
-import { dropCollection } from '../../mongo/restore/load-collection.ts';
+import { buildIndexes } from '../../../servers/mongo/collections/build-indexes.ts';
 import {
   hasRestoreNameConflict,
   type RestorePlanData,
@@ -28,6 +27,7 @@ import { type MongoRestoreContext, openMongoRestoreContext, createStagedView, bu
 import { applyRestoreTtlPolicy, ttlSuspendedNamespaces } from './ttl.ts';
 import { createSearchIndexes, readSearchIndexSpecs } from '../../../servers/mongo/collections/search-indexes.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
+import { dropCollection } from '../../../servers/mongo/collections/create-and-drop.ts';
 import { finishedCollections } from './journal.ts';
 import type { RestoredRecord } from '../../mongo/in-place/restored-record.ts';
 import { noteComparison } from './comparison.ts';

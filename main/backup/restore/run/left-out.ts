@@ -3,7 +3,7 @@
 
 import type { Wording } from '../../../../shared/text.ts';
 import type { RunContext, PartsProgress } from '../../context.ts';
-import type { IndexBuildFailures } from '../../mongo/restore/build-indexes.ts';
+import type { IndexBuildFailures } from '../../../servers/mongo/collections/build-indexes.ts';
 import type { RestorePlanData } from '../plan/choice.ts';
 import {
   recordIncompleteCollection,

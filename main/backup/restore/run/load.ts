@@ -7,10 +7,8 @@ import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/
 import { registerRestoreId } from '../../mongo/in-place/restored-record.ts';
 import {
   compareDocuments,
-  createCollection,
   restoreDocuments,
   readCollectionMetadata,
-  dropCollection,
   type RestoreDocumentsOptions,
 } from '../../mongo/restore/load-collection.ts';
 import type { CollectionManifest } from '../../set/manifest.ts';
@@ -28,10 +26,11 @@ import { dropStagingCollections } from './remove-staged.ts';
 import { type MongoRestoreContext, openMongoRestoreContext } from './staging.ts';
 import { ByteBudget, LARGE_COLLECTIONS_AT_ONCE } from '../../mongo/collections/byte-budget.ts';
 import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
-import { buildIndexes } from '../../mongo/restore/build-indexes.ts';
+import { buildIndexes } from '../../../servers/mongo/collections/build-indexes.ts';
 import { limits } from '../../../../shared/limits.ts';
 import { collectionExpiryOf } from '../../../servers/mongo/collections/expiry.ts';
 import type { CollectionMetadata } from '../../../servers/mongo/collections/metadata.ts';
+import { createCollection, dropCollection } from '../../../servers/mongo/collections/create-and-drop.ts';
 
 type Loaded = { readonly documents: number; readonly collections: number };
 

@@ -4,9 +4,9 @@
 import { compareBackupCollections, loadBackupCollections } from './load.ts';
 import { openMongoRestoreContext } from './staging.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
+import { dropCollection } from '../../../servers/mongo/collections/create-and-drop.ts';
 import { needsOplogReplay } from '../../mongo/oplog/saved-writes.ts';
 import { applyCapturedOplog } from '../../mongo/restore/apply-writes.ts';
-import { dropCollection } from '../../mongo/restore/load-collection.ts';
 import type { RestorePlanData } from '../plan/choice.ts';
 import {
   incompleteNamespaces,

@@ -9,6 +9,7 @@ import {
   readCollectionsOfDatabases,
 } from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf, parseNamespace, isInAdminDatabase } from '../../../servers/mongo/collections/names.ts';
+import { createCollection } from '../../../servers/mongo/collections/create-and-drop.ts';
 import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
 import type { RunContext } from '../../context.ts';
 import { collectionDataFiles } from '../../mongo/collections/data-files.ts';
@@ -21,11 +22,7 @@ import {
   type TypedNamespace,
 } from '../../mongo/in-place/restore-names.ts';
 import type { RestoredCollection, RestoredRecord } from '../../mongo/in-place/restored-record.ts';
-import {
-  createCollection,
-  readCollectionMetadata,
-  type RestoreTargetNamespace,
-} from '../../mongo/restore/load-collection.ts';
+import { readCollectionMetadata, type RestoreTargetNamespace } from '../../mongo/restore/load-collection.ts';
 import { type CollectionManifest, Manifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { openThrottledBackup } from '../../stores/planned-copy.ts';

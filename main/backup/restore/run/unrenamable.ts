@@ -5,13 +5,9 @@ import { readCollectionsByName } from '../../../servers/mongo/collections/list-c
 import type { Namespace } from '../../../servers/mongo/collections/names.ts';
 import { afterElection } from '../../../servers/mongo/transient-errors.ts';
 import { copyToFinalNamespace } from '../../mongo/in-place/cut-over.ts';
-import { buildIndexes } from '../../mongo/restore/build-indexes.ts';
-import {
-  compareDocuments,
-  createCollection,
-  restoreDocuments,
-  readCollectionMetadata,
-} from '../../mongo/restore/load-collection.ts';
+import { buildIndexes } from '../../../servers/mongo/collections/build-indexes.ts';
+import { createCollection } from '../../../servers/mongo/collections/create-and-drop.ts';
+import { compareDocuments, restoreDocuments, readCollectionMetadata } from '../../mongo/restore/load-collection.ts';
 import type { CollectionManifest } from '../../set/manifest.ts';
 import { createRateLimiter } from '../../workers/pace.ts';
 import { withWorkerPool } from '../../workers/worker-pool.ts';

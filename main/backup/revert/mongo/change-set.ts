@@ -14,7 +14,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { isUserNamespace } from '../../activity/mongo-activity.ts';
 import { updatedFieldPaths } from '../../activity/write-shapes.ts';
 import type { RawBsonField } from '../../../servers/mongo/raw/bson.ts';
-import { compareDocumentIds } from '../../mongo/bson/id-order.ts';
+import { compareDocumentIds } from '../../../servers/mongo/raw/id-order.ts';
 import type { CollectionDefinition } from '../../mongo/oplog/model/catalogue.ts';
 import { unknownOperationError } from '../../mongo/oplog/model/decode.ts';
 import type { LazyList } from '../lazy-list.ts';

@@ -13,7 +13,7 @@ import {
 } from '../../../servers/mongo/collections/metadata.ts';
 import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/names.ts';
 import type { CollectionDefinition } from '../../mongo/oplog/model/catalogue.ts';
-import { buildIndexes, isAcceptedByServer } from '../../mongo/restore/build-indexes.ts';
+import { buildIndexes, isAcceptedByServer } from '../../../servers/mongo/collections/build-indexes.ts';
 import { MEMBER_RECONNECT_TIMEOUT_MS } from '../../../servers/mongo/transient-errors.ts';
 import { readLiveCollectionDefinition } from './live-documents.ts';
 import { mongoTimeMs } from '../../../servers/mongo/clock.ts';

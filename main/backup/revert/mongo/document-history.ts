@@ -4,7 +4,7 @@
 import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RawBsonField } from '../../../servers/mongo/raw/bson.ts';
-import { compareDocumentIds } from '../../mongo/bson/id-order.ts';
+import { compareDocumentIds } from '../../../servers/mongo/raw/id-order.ts';
 import { unknownOperationError } from '../../mongo/oplog/model/decode.ts';
 import type { ChangeToRevert } from '../merge.ts';
 import { RevertWriteIndex, type IndexedWrite } from '../write-index.ts';

@@ -3,7 +3,7 @@
 
 import type { ClusterTime } from '../../../../shared/backups/moment.ts';
 import type { RawBsonField } from '../../../servers/mongo/raw/bson.ts';
-import { findDocumentId } from '../../mongo/bson/id-order.ts';
+import { findDocumentId } from '../../../servers/mongo/raw/id-order.ts';
 import type { OplogWrite } from '../../mongo/oplog/model/decode.ts';
 import { GoneSubjects, type GoneValue } from '../gone-subjects.ts';
 import type { RevertWriteIndex } from '../write-index.ts';

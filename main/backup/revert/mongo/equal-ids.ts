@@ -4,7 +4,7 @@
 import type { Document } from 'mongodb';
 import { eachBsonField, type RawBsonField } from '../../../servers/mongo/raw/bson.ts';
 import { BSONType } from '../../../servers/mongo/values/documents.ts';
-import { compareDocumentIds, hashDocumentId } from '../../mongo/bson/id-order.ts';
+import { compareDocumentIds, hashDocumentId } from '../../../servers/mongo/raw/id-order.ts';
 import type { RevertWriteIndex } from '../write-index.ts';
 import { packDocumentId, unpackDocumentId } from './document-model.ts';
 

@@ -4,7 +4,7 @@ import type { ClusterTime } from '../../../../shared/backups/moment.ts';
 import { limits } from '../../../../shared/limits.ts';
 import type { WriteKind } from '../../../../shared/model/revert.ts';
 import type { RawBsonField } from '../../../servers/mongo/raw/bson.ts';
-import { findDocumentId } from '../../mongo/bson/id-order.ts';
+import { findDocumentId } from '../../../servers/mongo/raw/id-order.ts';
 import { DocumentSplitter } from '../../../servers/mongo/raw/split-documents.ts';
 import { collectionDataFiles } from '../../mongo/collections/data-files.ts';
 import type { OplogWrite } from '../../mongo/oplog/model/decode.ts';

@@ -6,7 +6,7 @@ import type { UnrevertedSchemaChange } from '../../../../shared/model/revert.ts'
 import { limits } from '../../../../shared/limits.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { documentEntries, rawBsonValue } from '../../../servers/mongo/values/documents.ts';
-import { requireDocumentId } from '../../mongo/bson/id-order.ts';
+import { requireDocumentId } from '../../../servers/mongo/raw/id-order.ts';
 import { hasEmptyTimestamp } from '../../../servers/mongo/raw/insert-raw.ts';
 import { readRawCursorDocuments } from '../../../servers/mongo/raw/raw-batches.ts';
 import { expiresAtMs, ttlRulesOf } from '../../../servers/mongo/collections/expiry.ts';

@@ -9,7 +9,7 @@ import {
   parseBsonFields,
   type RawBsonField,
 } from '../../../servers/mongo/raw/bson.ts';
-import { findDocumentId, requireDocumentId } from '../../mongo/bson/id-order.ts';
+import { findDocumentId, requireDocumentId } from '../../../servers/mongo/raw/id-order.ts';
 import { readRawCursorDocuments } from '../../../servers/mongo/raw/raw-batches.ts';
 import { withoutIcuVersion } from '../../../servers/mongo/collections/metadata.ts';
 import { PendingOplogWrites } from '../../mongo/restore/pending-writes.ts';

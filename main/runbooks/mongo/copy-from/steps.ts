@@ -6,7 +6,6 @@ import { exactNamePattern } from '../../../../shared/name-patterns.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import {
   copyCollectionFrom,
-  dropCollection,
   observeCutOver,
   onMongoOf,
   parseFilter,
@@ -31,6 +30,7 @@ import {
   type ListedCollection,
 } from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/names.ts';
+import { dropCollection } from '../../../servers/mongo/collections/create-and-drop.ts';
 import { isRefused } from '../../../servers/mongo/errors.ts';
 import { afterElection, isPerItemMongoError, mongoErrorReason } from '../../../servers/mongo/transient-errors.ts';
 import { withTimeOfNow } from '../../../servers/mongo/values/parse.ts';

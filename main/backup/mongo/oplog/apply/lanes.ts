@@ -4,7 +4,7 @@
 import { BSON } from 'mongodb';
 import { limits } from '../../../../../shared/limits.ts';
 import type { RawBsonField } from '../../../../servers/mongo/raw/bson.ts';
-import { isIdFirstField, findDocumentId, hashDocumentId } from '../../bson/id-order.ts';
+import { isIdFirstField, findDocumentId, hashDocumentId } from '../../../../servers/mongo/raw/id-order.ts';
 import type { Namespace } from '../../../../servers/mongo/collections/names.ts';
 import type { OplogWrite } from '../model/decode.ts';
 import { isReplayIdempotent, type ReplayCollectionState } from '../replay-point.ts';

@@ -4,7 +4,7 @@
 import type { MongoClient } from 'mongodb';
 import { AppError } from '../../../../../shared/errors.ts';
 import { encodeDocument, rawBsonValue } from '../../../../servers/mongo/values/documents.ts';
-import { requireDocumentId } from '../../bson/id-order.ts';
+import { requireDocumentId } from '../../../../servers/mongo/raw/id-order.ts';
 import { sendWrites } from '../../../../servers/mongo/raw/write-commands.ts';
 import { isPerItemMongoError } from '../../../../servers/mongo/transient-errors.ts';
 import type { BatchedOplogOperation, OplogWriteTarget } from './lanes.ts';

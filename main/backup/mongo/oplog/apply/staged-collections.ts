@@ -11,8 +11,12 @@ import {
 } from '../../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf, type Namespace } from '../../../../servers/mongo/collections/names.ts';
 import type { TypedNamespace } from '../../in-place/restore-names.ts';
-import { dropDefaultTimeSeriesIndex, indexBuilder, isAcceptedByServer } from '../../restore/build-indexes.ts';
-import { createCollection, dropCollection } from '../../restore/load-collection.ts';
+import {
+  dropDefaultTimeSeriesIndex,
+  indexBuilder,
+  isAcceptedByServer,
+} from '../../../../servers/mongo/collections/build-indexes.ts';
+import { createCollection, dropCollection } from '../../../../servers/mongo/collections/create-and-drop.ts';
 import type { CollectionDefinition } from '../model/catalogue.ts';
 
 export interface StagedCollectionsOptions {

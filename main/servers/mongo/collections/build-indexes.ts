@@ -3,21 +3,17 @@
 
 import { type Document, type MongoClient, MongoServerError } from 'mongodb';
 import type { Wording } from '../../../../shared/text.ts';
-import { isRefused } from '../../../servers/mongo/errors.ts';
-import {
-  listIndexes,
-  type StorageNamespace,
-  withoutIndexNamespace,
-} from '../../../servers/mongo/collections/list-collections.ts';
+import { isRefused } from '../errors.ts';
+import { listIndexes, type StorageNamespace, withoutIndexNamespace } from './list-collections.ts';
 import {
   withoutIcuVersion,
   withoutLegacyIndexOptions,
   comparableIndexes,
   isIdOrClusteredIndex,
   type CollectionMetadata,
-} from '../../../servers/mongo/collections/metadata.ts';
-import type { Namespace } from '../../../servers/mongo/collections/names.ts';
-import { isPerItemMongoError, mongoErrorReason } from '../../../servers/mongo/transient-errors.ts';
+} from './metadata.ts';
+import type { Namespace } from './names.ts';
+import { isPerItemMongoError, mongoErrorReason } from '../transient-errors.ts';
 
 /** Names of indexes. */
 export interface IndexBuildFailures {

@@ -4,12 +4,7 @@
 import { crc32 } from 'node:zlib';
 import { BSON, Decimal128 } from 'mongodb';
 import { damaged } from '../../../kit/damage.ts';
-import {
-  buildBsonDocument,
-  eachBsonField,
-  BsonFieldCursor,
-  type RawBsonField,
-} from '../../../servers/mongo/raw/bson.ts';
+import { buildBsonDocument, eachBsonField, BsonFieldCursor, type RawBsonField } from './bson.ts';
 
 const { BSONType: TYPE } = BSON;
 /** The driver has it as -1. */
