@@ -79,7 +79,7 @@ const SPOILED = {
 
 /** Their errors show where they are used, or they are read only while a connection is open. */
 const NOT_LISTED =
-  /data.(?:runs|schedules|approvals|scorecard|history|known-servers|board-memory|deliveries)\b|(?:approval-key|alert-episodes|schedule-origins)\.json$/;
+  /data.(?:runs|schedules|approvals|scorecard|history|known-servers|deployments|board-memory|deliveries)\b|(?:approval-key|alert-episodes|schedule-origins)\.json$/;
 
 /** Each would write one of the formats. */
 function saves(app: App): Readonly<Record<string, () => Promise<unknown>>> {
