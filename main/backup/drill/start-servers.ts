@@ -4,7 +4,7 @@ import { appError } from '../../kit/app-error.ts';
 import type { RunContext, RecoveryContext } from '../context.ts';
 import type { OpenScratchOptions, RedisProgram, ScratchTarget } from '../scratch/scratch-servers.ts';
 import { fittingRedisProgram } from '../scratch/fitting-program.ts';
-import { isValkeyRdbVersion } from '../redis/rdb/rdb-grammar.ts';
+import { isValkeyRdbVersion } from '../../servers/redis/rdb/rdb-grammar.ts';
 import { modulesOfShards } from '../scratch/redis-modules.ts';
 
 const LOOK_EVERY_MS = 1000;

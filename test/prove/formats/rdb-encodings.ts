@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Redis } from 'ioredis';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from '../../../main/backup/redis/rdb/rdb-reader.ts';
-import { buildRestorePayload } from '../../../main/backup/redis/rdb/restore-payload.ts';
+import { buildRestorePayload } from '../../../main/servers/redis/rdb/restore-payload.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import type { RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
 import type { TestServers } from '../../fixtures/servers.ts';

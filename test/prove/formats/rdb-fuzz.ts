@@ -4,7 +4,7 @@
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Crc64 } from '../../../main/backup/redis/rdb/crc64.ts';
+import { Crc64 } from '../../../main/servers/redis/rdb/crc64.ts';
 import { type RdbEntry, RdbReader } from '../../../main/backup/redis/rdb/rdb-reader.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { AppError } from '../../../shared/errors.ts';

@@ -12,8 +12,8 @@ import { respCommandHeader } from '../../../servers/redis/wire/command-writer.ts
 import { RespErrorReply } from '../../../servers/redis/wire/resp.ts';
 import type { StreamedBulkReply } from '../../../servers/redis/wire/stream-reply.ts';
 import type { RunContext } from '../../context.ts';
-import { canServerReadRdbType, restorePayloadVersion } from '../../redis/rdb/older-form.ts';
-import { DUMP_PAYLOAD_OVERHEAD_BYTES, restoreCommandParts } from '../../redis/rdb/restore-payload.ts';
+import { canServerReadRdbType, restorePayloadVersion } from '../../../servers/redis/rdb/older-form.ts';
+import { DUMP_PAYLOAD_OVERHEAD_BYTES, restoreCommandParts } from '../../../servers/redis/rdb/restore-payload.ts';
 import { KeyCommandBatcher } from '../../redis/restore/key-batches.ts';
 import { printableKeyName, shortRedisErrorMessage } from '../../redis/restore/keys.ts';
 import {

@@ -5,8 +5,8 @@ import { crc32 } from 'node:zlib';
 import { printableBytes } from '../../../servers/redis/keys/key-name.ts';
 import type { StreamedBulkReply } from '../../../servers/redis/wire/stream-reply.ts';
 import { peekModuleItems } from '../../redis/definitions/module-items.ts';
-import { RdbCursor } from '../../redis/rdb/rdb-cursor.ts';
-import { decodeRedisModuleName, RDB_MODULE_TYPE } from '../../redis/rdb/rdb-grammar.ts';
+import { RdbCursor } from '../../../servers/redis/rdb/rdb-cursor.ts';
+import { decodeRedisModuleName, RDB_MODULE_TYPE } from '../../../servers/redis/rdb/rdb-grammar.ts';
 import { digestOfLongDump } from '../../redis/values/dump-digest.ts';
 import {
   differentMembers,

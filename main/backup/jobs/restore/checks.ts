@@ -13,7 +13,7 @@ import {
 import { readLoadedModules } from '../../redis/definitions/on-server.ts';
 import { restoresSearchIndexes } from '../../restore/run/redis-keys.ts';
 import { readCollectionMetadata } from '../../mongo/restore/load-collection.ts';
-import { DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../redis/rdb/restore-payload.ts';
+import { DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../../servers/redis/rdb/restore-payload.ts';
 import { countUnrestorableKeys } from '../../redis/restore/each-key.ts';
 import { estimateRestoreMemory } from '../../redis/restore/room-for-keys.ts';
 import {

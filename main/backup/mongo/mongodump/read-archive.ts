@@ -3,8 +3,8 @@
 // Holds only the prelude and one document.
 
 import { damaged } from '../../../kit/damage.ts';
-import { crc64Loop } from '../../redis/rdb/crc64-loop.ts';
-import { Crc64 } from '../../redis/rdb/crc64.ts';
+import { crc64Loop } from '../../../servers/redis/rdb/crc64-loop.ts';
+import { Crc64 } from '../../../servers/redis/rdb/crc64.ts';
 import {
   validateBsonDocument,
   parseBsonFields,

@@ -11,7 +11,7 @@ import { createChunkDecoder, readUnverifiedChunks, readStoredChunks } from '../.
 import { NO_RATE_LIMIT } from '../../workers/pace.ts';
 import type { RedisDumpResult } from '../copy/dump-redis.ts';
 import { type ShardDumpResult, dumpShard, shardManifestFields } from '../copy/dump-shard.ts';
-import { RDB_MODULE_TYPE } from '../rdb/rdb-grammar.ts';
+import { RDB_MODULE_TYPE } from '../../../servers/redis/rdb/rdb-grammar.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
 import { redisValueDigest } from '../rdb/value-digest.ts';

@@ -14,7 +14,7 @@ import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { encodeRespCommand, RespErrorReply } from '../../../servers/redis/wire/resp.ts';
 import { toBackupStoreError } from '../../set/errors.ts';
 import { isReplayableCommand, searchCommandOf } from '../decoder/commands.ts';
-import { isValkeyRdbVersion } from '../rdb/rdb-grammar.ts';
+import { isValkeyRdbVersion } from '../../../servers/redis/rdb/rdb-grammar.ts';
 import { rdbFormatFromInfo } from '../restore/target.ts';
 import type { ShardImportFiles } from './find-shards.ts';
 import { type RdbOrAofSummary, scanRdbOrAofFile } from './read-part.ts';

@@ -9,7 +9,7 @@ import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
 import { withReplicationStream } from './replication-stream.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { isUnseenRdbVersion } from '../rdb/rdb-grammar.ts';
+import { isUnseenRdbVersion } from '../../../servers/redis/rdb/rdb-grammar.ts';
 
 export interface ShardDumpResult extends Pick<
   RedisShardManifest,

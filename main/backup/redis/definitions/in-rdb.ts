@@ -1,7 +1,7 @@
 // Finds the definitions in the records of an RDB. A layout that is not known never fails a backup: the record then counts as unread.
 
 import { damaged } from '../../../kit/damage.ts';
-import type { RdbCursor } from '../rdb/rdb-cursor.ts';
+import type { RdbCursor } from '../../../servers/redis/rdb/rdb-cursor.ts';
 import { RedisDefinition } from './definition.ts';
 import { peekModuleItems } from './module-items.ts';
 import { readSearchDictionaries, readSearchIndexes } from './search-in-rdb.ts';

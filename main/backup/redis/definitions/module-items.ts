@@ -1,6 +1,6 @@
 // Reads what a module wrote into an RDB, item by item. Each item tells its kind, so a layout that has changed is noticed.
 
-import type { RdbCursor } from '../rdb/rdb-cursor.ts';
+import type { RdbCursor } from '../../../servers/redis/rdb/rdb-cursor.ts';
 
 /** The module wrote something else than its known versions do. The file is not damaged. */
 export class UnknownModuleLayout extends Error {}

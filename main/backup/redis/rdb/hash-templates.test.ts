@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AppError } from '../../../../shared/errors.ts';
 import { testServers } from '../../../../test/fixtures/servers.ts';
-import { restorePayloadVersion } from './older-form.ts';
+import { restorePayloadVersion } from '../../../servers/redis/rdb/older-form.ts';
 import { type RdbEntry, RdbReader } from './rdb-reader.ts';
-import { buildRestorePayload } from './restore-payload.ts';
+import { buildRestorePayload } from '../../../servers/redis/rdb/restore-payload.ts';
 import { redisValueDigest } from './value-digest.ts';
 
 const servers = await testServers();

@@ -4,11 +4,11 @@
 
 import { appError } from '../../../kit/app-error.ts';
 import { damaged } from '../../../kit/damage.ts';
-import { RdbValueWriter } from './older-form.ts';
-import type { RdbCursor } from './rdb-cursor.ts';
-import { type RdbValuePart, RDB_HASH_TEMPLATE_TYPE } from './rdb-grammar.ts';
-import { readHashTemplateFields, readHashTemplateValues } from './value-elements.ts';
-import { listpackElements } from './packed-elements.ts';
+import { RdbValueWriter } from '../../../servers/redis/rdb/older-form.ts';
+import type { RdbCursor } from '../../../servers/redis/rdb/rdb-cursor.ts';
+import { type RdbValuePart, RDB_HASH_TEMPLATE_TYPE } from '../../../servers/redis/rdb/rdb-grammar.ts';
+import { readHashTemplateFields, readHashTemplateValues } from '../../../servers/redis/rdb/value-elements.ts';
+import { listpackElements } from '../../../servers/redis/rdb/packed-elements.ts';
 
 /** For all templates of a file, which stay in memory while it is read. */
 const MAX_TEMPLATE_BYTES = 64 * 1024 * 1024;

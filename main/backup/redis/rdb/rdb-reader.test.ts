@@ -8,10 +8,10 @@ import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { AppError } from '../../../../shared/errors.ts';
 import { testServers } from '../../../../test/fixtures/servers.ts';
-import { Crc64 } from './crc64.ts';
-import { decodeRedisModuleName } from './rdb-grammar.ts';
+import { Crc64 } from '../../../servers/redis/rdb/crc64.ts';
+import { decodeRedisModuleName } from '../../../servers/redis/rdb/rdb-grammar.ts';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from './rdb-reader.ts';
-import { buildRestorePayload } from './restore-payload.ts';
+import { buildRestorePayload } from '../../../servers/redis/rdb/restore-payload.ts';
 
 const servers = await testServers();
 let rdb: Buffer;

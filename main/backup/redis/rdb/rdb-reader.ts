@@ -3,9 +3,9 @@
 
 import { limits } from '../../../../shared/limits.ts';
 import { damaged } from '../../../kit/damage.ts';
-import { Crc64 } from './crc64.ts';
+import { Crc64 } from '../../../servers/redis/rdb/crc64.ts';
 import { RdbHashTemplates } from './hash-templates.ts';
-import { RDB_NEED_MORE_BYTES_ERROR, RdbCursor } from './rdb-cursor.ts';
+import { RDB_NEED_MORE_BYTES_ERROR, RdbCursor } from '../../../servers/redis/rdb/rdb-cursor.ts';
 import {
   RDB_HASH_TYPE,
   isHashTemplateType,
@@ -21,7 +21,7 @@ import {
   skipRdbValueParts,
   hasHashTemplates,
   OWN_AUX_FIELD,
-} from './rdb-grammar.ts';
+} from '../../../servers/redis/rdb/rdb-grammar.ts';
 import { type RdbSummary, RdbSummaryBuilder } from './rdb-summary.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { definitionLabel, type RedisDefinition } from '../definitions/definition.ts';

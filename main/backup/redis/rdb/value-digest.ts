@@ -5,9 +5,9 @@ import { createHash, type Hash } from 'node:crypto';
 import { damaged } from '../../../kit/damage.ts';
 import { ContentHash } from '../../mongo/bson/content-hash.ts';
 import { hyperLogLogRegisters, MAX_HYPERLOGLOG_BYTES } from '../values/hyperloglog.ts';
-import { LzfStream } from './lzf.ts';
-import { RdbCursor } from './rdb-cursor.ts';
-import { RDB_ARRAY_TYPE, isRdbStreamType } from './rdb-grammar.ts';
+import { LzfStream } from '../../../servers/redis/rdb/lzf.ts';
+import { RdbCursor } from '../../../servers/redis/rdb/rdb-cursor.ts';
+import { RDB_ARRAY_TYPE, isRdbStreamType } from '../../../servers/redis/rdb/rdb-grammar.ts';
 import {
   readRdbArrayElements,
   readRdbCollection,
@@ -16,7 +16,7 @@ import {
   readWhenBytesAvailable,
   type RdbParseGenerator,
   readRdbStreamElements,
-} from './value-elements.ts';
+} from '../../../servers/redis/rdb/value-elements.ts';
 
 export interface RdbValueEncoding {
   readonly type: number;

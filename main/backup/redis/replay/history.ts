@@ -3,7 +3,7 @@
 import { isOlderVersion } from '../../../../shared/model/server-version.ts';
 import type { RedisShardManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
-import { isValkeyRdbVersion } from '../rdb/rdb-grammar.ts';
+import { isValkeyRdbVersion } from '../../../servers/redis/rdb/rdb-grammar.ts';
 import { trackBufferBytesForGc } from '../../../kit/garbage.ts';
 import { readBackupFile } from '../../set/read-file.ts';
 import type { ReplicationFrame } from '../stream/frames.ts';

@@ -9,7 +9,7 @@ import { ContentHash } from '../../mongo/bson/content-hash.ts';
 import type { RedisManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { readBackupFileRange } from '../../set/read-file.ts';
-import { RDB_MODULE_TYPE } from '../rdb/rdb-grammar.ts';
+import { RDB_MODULE_TYPE } from '../../../servers/redis/rdb/rdb-grammar.ts';
 import type { LargeRdbEntry, RdbEntry } from '../rdb/rdb-reader.ts';
 import { concatLengthPrefixed, EXPIRED_VALUE_DIGEST } from '../rdb/value-digest.ts';
 import { chooseKeyExpiryQuery } from './compare-keys.ts';

@@ -5,7 +5,7 @@ import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { respCommandHeader } from '../../../servers/redis/wire/command-writer.ts';
 import { RespErrorReply, type FlatRespReply } from '../../../servers/redis/wire/resp.ts';
 import { readBackupFileRange } from '../../set/read-file.ts';
-import type { EncodedRdbValue } from '../rdb/older-form.ts';
+import type { EncodedRdbValue } from '../../../servers/redis/rdb/older-form.ts';
 import { EXPIRED_VALUE_DIGEST } from '../rdb/value-digest.ts';
 import { digestOfDump, digestOfLargeValue, digestOfValue, readLargeValueDigest } from '../values/dump-digest.ts';
 import { DUMP_PAYLOAD_FOOTER_BYTES, HASH_FIELD_TTL_RDB_TYPES, RedisValue } from '../values/redis-value.ts';

@@ -9,7 +9,7 @@ import { borrowBackupFile } from '../../set/read-file.ts';
 import { idleWorkerThreads } from '../../workers/spare-workers.ts';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
-import { DUMP_PAYLOAD_OVERHEAD_BYTES } from '../rdb/restore-payload.ts';
+import { DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../../servers/redis/rdb/restore-payload.ts';
 import { HASH_FIELD_TTL_RDB_TYPES, RedisValue } from '../values/redis-value.ts';
 import type { RestoreTargetLimits } from './target.ts';
 

@@ -11,10 +11,14 @@ import {
   downgradeRdbValue,
   restorePayloadVersion,
   type EncodedRdbValue,
-} from '../rdb/older-form.ts';
-import { RdbCursor } from '../rdb/rdb-cursor.ts';
-import { RDB_MODULE_TYPE, decodeRedisModuleName } from '../rdb/rdb-grammar.ts';
-import { restoreCommandParts, restoreCommandPrefix, writeRestoreArguments } from '../rdb/restore-payload.ts';
+} from '../../../servers/redis/rdb/older-form.ts';
+import { RdbCursor } from '../../../servers/redis/rdb/rdb-cursor.ts';
+import { RDB_MODULE_TYPE, decodeRedisModuleName } from '../../../servers/redis/rdb/rdb-grammar.ts';
+import {
+  restoreCommandParts,
+  restoreCommandPrefix,
+  writeRestoreArguments,
+} from '../../../servers/redis/rdb/restore-payload.ts';
 import type { KeyCommand } from './command-batch.ts';
 import { type KeyToRestore, eachKeyToRestore, type KeyRestoreContext, type UnrestorableReason } from './each-key.ts';
 import { FailoverWatch } from './failover-watch.ts';

@@ -8,8 +8,8 @@ import { primaryAddressFromInfo, parseInfo } from '../../../servers/redis/readin
 import { primariesOf, readRedisWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
 import type { RedisAccess, RedisReading } from '../../../servers/redis/redis-access.ts';
 import type { RedisShardManifest } from '../../set/manifest.ts';
-import { canDowngradeRdbType, canServerReadRdbType } from '../rdb/older-form.ts';
-import { RDB_MODULE_TYPE } from '../rdb/rdb-grammar.ts';
+import { canDowngradeRdbType, canServerReadRdbType } from '../../../servers/redis/rdb/older-form.ts';
+import { RDB_MODULE_TYPE } from '../../../servers/redis/rdb/rdb-grammar.ts';
 import type { TargetRdbFormat } from './target.ts';
 
 /** A profile of a replica alone was not made to write to its primary, which may be of another environment. */

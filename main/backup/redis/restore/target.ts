@@ -7,7 +7,7 @@ import { isOlderVersion } from '../../../../shared/model/server-version.ts';
 import { databaseCount } from '../../../servers/redis/keys/databases.ts';
 import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
-import type { SupportedRdbVersion } from '../rdb/older-form.ts';
+import type { SupportedRdbVersion } from '../../../servers/redis/rdb/older-form.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { readRedisWithRetry, primariesOf } from '../../../servers/redis/reading/read-with-retry.ts';
 

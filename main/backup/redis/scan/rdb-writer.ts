@@ -3,8 +3,8 @@
 import { appError } from '../../../kit/app-error.ts';
 import type { StreamedBulkReply } from '../../../servers/redis/wire/stream-reply.ts';
 import type { BackupFileWriter } from '../../set/file-writer.ts';
-import { Crc64 } from '../rdb/crc64.ts';
-import { RdbCursor } from '../rdb/rdb-cursor.ts';
+import { Crc64 } from '../../../servers/redis/rdb/crc64.ts';
+import { RdbCursor } from '../../../servers/redis/rdb/rdb-cursor.ts';
 import {
   isKnownRdbType,
   OWN_AUX_FIELD,
@@ -12,7 +12,7 @@ import {
   RDB_KEY_METADATA_PARTS,
   RDB_OPCODE,
   skipRdbValueParts,
-} from '../rdb/rdb-grammar.ts';
+} from '../../../servers/redis/rdb/rdb-grammar.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
 import { DUMP_PAYLOAD_FOOTER_BYTES } from '../values/redis-value.ts';

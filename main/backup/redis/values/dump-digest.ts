@@ -5,7 +5,7 @@ import type { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { type StreamedBulkReply, withStreamedBulkReply } from '../../../servers/redis/wire/stream-reply.ts';
-import type { EncodedRdbValue } from '../rdb/older-form.ts';
+import type { EncodedRdbValue } from '../../../servers/redis/rdb/older-form.ts';
 import { streamedValueDigest, redisValueDigest, type RdbValueEncoding } from '../rdb/value-digest.ts';
 import { DUMP_PAYLOAD_FOOTER_BYTES, isOpaqueRdbType, RedisValue } from './redis-value.ts';
 

@@ -4,9 +4,9 @@
 import { createHash, hash } from 'node:crypto';
 import { type ModuleItems, peekModuleItems } from '../definitions/module-items.ts';
 import { readTimeSeriesHead, TIME_SERIES_TYPE } from '../definitions/time-series.ts';
-import type { EncodedRdbValue } from '../rdb/older-form.ts';
-import { RdbCursor } from '../rdb/rdb-cursor.ts';
-import { decodeRedisModuleName, RDB_MODULE_TYPE } from '../rdb/rdb-grammar.ts';
+import type { EncodedRdbValue } from '../../../servers/redis/rdb/older-form.ts';
+import { RdbCursor } from '../../../servers/redis/rdb/rdb-cursor.ts';
+import { decodeRedisModuleName, RDB_MODULE_TYPE } from '../../../servers/redis/rdb/rdb-grammar.ts';
 
 /** How many numbers describe a chunk of samples. */
 const CHUNK_NUMBERS = { compressed: 10, plain: 3 } as const;

@@ -1,18 +1,23 @@
 // One value of Redis, as DUMP returns it. Its elements are read only when somebody asks for them, so a value that is only moved costs nothing.
 
 import { damaged } from '../../../kit/damage.ts';
-import { RdbValueWriter, restorePayloadVersion, type EncodedRdbValue } from '../rdb/older-form.ts';
-import { RdbCursor } from '../rdb/rdb-cursor.ts';
-import { RDB_HASH_TEMPLATE_TYPE, RDB_MODULE_TYPE, isKnownRdbType, isRdbStreamType } from '../rdb/rdb-grammar.ts';
-import { buildRestorePayload } from '../rdb/restore-payload.ts';
-import type { StreamEntry } from '../rdb/stream-entries.ts';
+import { RdbValueWriter, restorePayloadVersion, type EncodedRdbValue } from '../../../servers/redis/rdb/older-form.ts';
+import { RdbCursor } from '../../../servers/redis/rdb/rdb-cursor.ts';
+import {
+  RDB_HASH_TEMPLATE_TYPE,
+  RDB_MODULE_TYPE,
+  isKnownRdbType,
+  isRdbStreamType,
+} from '../../../servers/redis/rdb/rdb-grammar.ts';
+import { buildRestorePayload } from '../../../servers/redis/rdb/restore-payload.ts';
+import type { StreamEntry } from '../../../servers/redis/rdb/stream-entries.ts';
 import { redisValueDigest } from '../rdb/value-digest.ts';
 import {
   NEED_MORE_BYTES,
   readRdbCollection,
   readRdbStreamElements,
   type PendingStreamEntry,
-} from '../rdb/value-elements.ts';
+} from '../../../servers/redis/rdb/value-elements.ts';
 import { hyperLogLogRegisters, MAX_HYPERLOGLOG_BYTES } from './hyperloglog.ts';
 import { opaqueValueDigest } from './opaque-digest.ts';
 

@@ -2,10 +2,14 @@
 
 import { isoDate } from '../../../servers/mongo/values/print.ts';
 import { printableBytes } from '../../../servers/redis/keys/key-name.ts';
-import { RdbCursor } from '../rdb/rdb-cursor.ts';
-import { RDB_ARRAY_NUMBER_BYTES, RDB_MODULE_TYPE, decodeRedisModuleName } from '../rdb/rdb-grammar.ts';
-import { formatStreamId } from '../rdb/stream-entries.ts';
-import { readRdbArrayElements } from '../rdb/value-elements.ts';
+import { RdbCursor } from '../../../servers/redis/rdb/rdb-cursor.ts';
+import {
+  RDB_ARRAY_NUMBER_BYTES,
+  RDB_MODULE_TYPE,
+  decodeRedisModuleName,
+} from '../../../servers/redis/rdb/rdb-grammar.ts';
+import { formatStreamId } from '../../../servers/redis/rdb/stream-entries.ts';
+import { readRdbArrayElements } from '../../../servers/redis/rdb/value-elements.ts';
 import { estimateHyperLogLog, hyperLogLogRegisters } from './hyperloglog.ts';
 import type { RedisStream, RedisValue, RedisValueKind } from './redis-value.ts';
 

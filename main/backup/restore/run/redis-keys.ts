@@ -18,7 +18,7 @@ import {
 } from '../../redis/definitions/create.ts';
 import { definitionBytes, definitionLabel, type RedisDefinition } from '../../redis/definitions/definition.ts';
 import { readBackupInventory } from '../../redis/definitions/in-backup.ts';
-import { RDB_MODULE_TYPE } from '../../redis/rdb/rdb-grammar.ts';
+import { RDB_MODULE_TYPE } from '../../../servers/redis/rdb/rdb-grammar.ts';
 import { withRestoredQueues } from '../../affected/restored-queues.ts';
 
 const SHIFTS_TO_MS = journalKey<number>('redis-shifts-to');

@@ -8,8 +8,8 @@ import type { UnrevertedSchemaChange } from '../../../../shared/model/revert.ts'
 import type { RedisAccess, RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { respCommandHeader } from '../../../servers/redis/wire/command-writer.ts';
 import { RespErrorReply, type FlatRespReply } from '../../../servers/redis/wire/resp.ts';
-import type { EncodedRdbValue } from '../../redis/rdb/older-form.ts';
-import { buildRestorePayload, DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../redis/rdb/restore-payload.ts';
+import type { EncodedRdbValue } from '../../../servers/redis/rdb/older-form.ts';
+import { buildRestorePayload, DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../../servers/redis/rdb/restore-payload.ts';
 import type { KeyCommand } from '../../redis/restore/command-batch.ts';
 import { FailoverWatch } from '../../redis/restore/failover-watch.ts';
 import { KeyCommandBatcher } from '../../redis/restore/key-batches.ts';

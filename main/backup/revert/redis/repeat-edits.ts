@@ -3,7 +3,7 @@
 
 import { limits } from '../../../../shared/limits.ts';
 import type { RedisBufferReply, RedisCommand } from '../../../servers/redis/redis-access.ts';
-import { formatStreamId } from '../../redis/rdb/stream-entries.ts';
+import { formatStreamId } from '../../../servers/redis/rdb/stream-entries.ts';
 import { STREAM_WRITES, replayableStreamWrite } from '../../redis/replay/stream-options.ts';
 import { hyperLogLogRegisters } from '../../redis/values/hyperloglog.ts';
 import { RedisValue } from '../../redis/values/redis-value.ts';

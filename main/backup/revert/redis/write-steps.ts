@@ -4,8 +4,8 @@
 import { hash } from 'node:crypto';
 import { limits } from '../../../../shared/limits.ts';
 import { spellAsMerged } from '../../redis/decoder/commands.ts';
-import { formatExpiryArgument } from '../../redis/rdb/restore-payload.ts';
-import { formatStreamId } from '../../redis/rdb/stream-entries.ts';
+import { formatExpiryArgument } from '../../../servers/redis/rdb/restore-payload.ts';
+import { formatStreamId } from '../../../servers/redis/rdb/stream-entries.ts';
 import { differentMembers, isSameList, type MemberKind, type RedisValue } from '../../redis/values/redis-value.ts';
 import { formatZsetScore } from '../../redis/values/value-text.ts';
 import { commonMemberKind, type RedisValueWithExpiry } from './key-value.ts';

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { AppError } from '../../../../shared/errors.ts';
 import { canDowngradeRdbType, canServerReadRdbType, downgradeRdbValue, restorePayloadVersion } from './older-form.ts';
-import { redisValueDigest } from './value-digest.ts';
+import { redisValueDigest } from '../../../backup/redis/rdb/value-digest.ts';
 
 const FIELDS = Buffer.concat([
   Buffer.of(2, 1, 0x61, 1, 0x31),

@@ -1,7 +1,7 @@
 // Makes a key's value as RESTORE takes it and DUMP gives it: type, raw value, RDB version, and a CRC-64 over all of it. Also makes the
 // whole command for the socket.
 
-import { respCommandHeader, type RespCommandWriter } from '../../../servers/redis/wire/command-writer.ts';
+import { respCommandHeader, type RespCommandWriter } from '../wire/command-writer.ts';
 import { appendCrc64, Crc64 } from './crc64.ts';
 
 const TYPE_BYTES = 1;
