@@ -268,6 +268,37 @@ test('each format has one writer', () => {
   assert.deepEqual(wrong, []);
 });
 
+/** Who writes to MongoDB without the writer of documents, and what. */
+const OTHER_MONGO_WRITERS: Readonly<Record<string, string>> = {
+  'main/backup/mongo/in-place/restored-record.ts': 'the record of a restore',
+  'main/backup/revert/mongo/replay-documents.ts': 'a scratch server',
+  'main/features/rehearsals/': 'a lab',
+  'main/lab/': 'a lab',
+  'main/runbooks/engine/harm/mongo-sample.ts': 'a probe',
+  'main/runbooks/lease/': 'a lease',
+  'main/runbooks/mongo/failover/probe.ts': 'a probe',
+  'main/runbooks/mongo/measure-writes/': 'a probe',
+  'main/runbooks/mongo/try-index/': 'a scratch server',
+  'main/school/': 'a lab',
+  'main/servers/mongo/typed/': 'a command as it was typed',
+};
+
+test('documents are written by servers/mongo/raw/write-commands.ts', () => {
+  const WRITES = [
+    /\.(?:(?:insert|update|delete)(?:One|Many)|replaceOne|bulkWrite|findOneAnd\w+|initialize\w+BulkOp)\(/,
+    /\{\s*(?:insert|update|delete): [^{}]*\b(?:documents|updates|deletes)\b|\{\s*findAndModify: |\{\s*(?:applyOps|bulkWrite)[:,] [^{}]*(?:\[|\.map|alwaysUpsert)/,
+    /\brawDocumentSequence\(\w+,/,
+  ];
+  const withoutTexts = (file: string): string => textOf(file).replaceAll(/\/\*[^]*?\*\/|\/\/.*|'.*?'|`.*`/g, "''");
+  const writers = sources.filter(
+    (file) => file.startsWith('main/') && WRITES.some((write) => write.test(withoutTexts(file))),
+  );
+  assert.deepEqual(
+    writers.filter((file) => !Object.keys(OTHER_MONGO_WRITERS).some((place) => file.startsWith(place))),
+    ['main/servers/mongo/raw/write-commands.ts'],
+  );
+});
+
 /** Who reads the key or the values of a text, and why. Everything else decides by kinds, facts and the ids of errors. */
 const TEXT_READERS: Readonly<Record<string, readonly string[]>> = {
   'they only choose or quote words': [

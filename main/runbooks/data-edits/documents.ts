@@ -4,8 +4,14 @@ import type { Document } from 'mongodb';
 import type { PlannedCommand } from '../../../shared/model/run.ts';
 import { MAJORITY_WRITE_CONCERN } from '../../servers/mongo/majority.ts';
 import { readRawCursorDocuments } from '../../servers/mongo/raw/raw-batches.ts';
+import { sendWrites, type WriteCommand } from '../../servers/mongo/raw/write-commands.ts';
 import { appError } from '../../kit/app-error.ts';
-import { parseBsonElements, rawBsonDocument, rawBsonValue } from '../../servers/mongo/values/documents.ts';
+import {
+  parseBsonElements,
+  rawBsonDocument,
+  rawBsonValue,
+  encodeDocument,
+} from '../../servers/mongo/values/documents.ts';
 import { documentVersionHash } from '../../servers/mongo/values/edits.ts';
 import { parseMongoshValue } from '../../servers/mongo/values/parse.ts';
 import { formatMongosh, formatWriteError } from '../../servers/mongo/values/print.ts';
@@ -65,33 +71,37 @@ export async function requireUnchangedDocument(
   return document;
 }
 
-/** Sends the command with a filter that matches the document only while it is that version. */
+/** Sends the statement with a filter that matches the document only while it is that version. */
 export async function writeIfUnchanged(
   context: RunbookContext,
   namespace: Namespace,
   { id, version }: { readonly id: unknown; readonly version: string },
-  commandFor: (filter: Document) => Document,
+  command: WriteCommand,
+  statement: Document,
 ): Promise<void> {
   const document = await findDocumentById(context, namespace, id);
   if (document !== null && documentVersionHash(document) === version) {
-    const filter = { _id: { $eq: id }, $expr: { $eq: ['$$ROOT', { $literal: rawBsonDocument(document) }] } };
-    if (Number((await runMajorityWrite(context, namespace, commandFor(filter)))['n']) > 0) return;
+    const q = { _id: { $eq: id }, $expr: { $eq: ['$$ROOT', { $literal: rawBsonDocument(document) }] } };
+    if ((await writeOne(context, namespace, command, { q, ...statement })).count > 0) return;
   }
   throw appError('conflict', 'mongo.document-changed', {}, { retryable: false });
 }
 
-/** Waits for a majority, and throws if the server rejects a document. */
-export async function runMajorityWrite(
-  context: RunbookContext,
-  namespace: Namespace,
-  command: Document,
-): Promise<Document> {
-  const reply = await runMongoCommand(context, namespace, { ...command, ...MAJORITY_WRITE_CONCERN });
-  const [fault] = (reply['writeErrors'] ?? []) as readonly Document[];
-  if (fault)
-    throw appError('conflict', 'mongo.document-refused', { reason: formatWriteError(fault) }, { retryable: false });
-  return reply;
+/** Throws if the server rejects a document. What a person writes has to satisfy the validator. */
+export async function writeOne(context: RunbookContext, at: Namespace, command: WriteCommand, statement: Document) {
+  const reply = await writeDocuments(context, at, command, encodeDocument(statement));
+  if (reply.refused.length === 0) return reply;
+  const reason = formatWriteError(reply.refused[0]!.error);
+  throw appError('conflict', 'mongo.document-refused', { reason }, { retryable: false });
 }
+
+export function writeDocuments(context: RunbookContext, at: Namespace, command: WriteCommand, statements: Buffer) {
+  const [client, to] = [mongoOf(context).client(), { database: at.database, name: at.collection }];
+  return withNamespaceErrors(at, () => sendWrites(client, to, command, [statements], { validates: true }));
+}
+
+export const runMajorityWrite = (context: RunbookContext, at: Namespace, command: Document): Promise<Document> =>
+  runMongoCommand(context, at, { ...command, ...MAJORITY_WRITE_CONCERN });
 
 export async function collectionExists(context: RunbookContext, namespace: Namespace): Promise<boolean> {
   const options = { nameOnly: true, authorizedCollections: true };

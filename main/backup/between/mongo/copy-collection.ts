@@ -171,8 +171,7 @@ async function insert(client: MongoClient, to: Namespace, found: ListedCollectio
   // To bypass a validator takes a privilege, so it is asked only where there is one.
   const validates = found.options['validator'] === undefined;
   const bytes = Buffer.concat(documents);
-  const batch = { parts: [bytes], documents: documents.length, bytes: bytes.length };
-  const refused = await insertRawDocuments(client, at, batch, { validates });
+  const refused = await insertRawDocuments(client, at, [bytes], { validates });
   freeChunk(bytes);
   return refused;
 }

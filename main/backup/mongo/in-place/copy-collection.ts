@@ -46,8 +46,7 @@ export async function copyCollection({
   for await (const { array } of batches) {
     const parts: Buffer[] = [];
     eachBsonDocument(array, (start, end) => parts.push(array.subarray(start, end)));
-    if (parts.length > 0)
-      await insertRawDocuments(client, target, { parts, documents: parts.length, bytes: array.length });
+    await insertRawDocuments(client, target, parts);
   }
   await requireSame(client, found.type, from, to, signal);
   const faults = await buildIndexes(client, to, withExpiry(found, expiry), signal);

@@ -81,7 +81,7 @@ async function insertDocuments(
   const send = async (run: DocumentBatch): Promise<void> => {
     while (inFlight.size >= most) await Promise.race(inFlight);
     if (failure !== undefined) throw failure;
-    const job: Promise<void> = insertRawDocuments(client, target, run)
+    const job: Promise<void> = insertRawDocuments(client, target, run.parts)
       .then((found) => {
         for (const { document, code } of found) {
           hash.add(document);

@@ -7,9 +7,9 @@ import { buildBsonDocument, parseBsonFields, type RawBsonField } from '../../../
 import { findDocumentId } from '../../../servers/mongo/raw/id-order.ts';
 import { insertRawDocuments } from '../../../servers/mongo/raw/insert-raw.ts';
 import type { StorageNamespace } from '../../../servers/mongo/collections/list-collections.ts';
+import { isAcceptedByServer } from '../../../servers/mongo/collections/build-indexes.ts';
 import type { CapturedOplogWrite } from '../oplog/saved-writes.ts';
-import { isPerItemMongoError } from '../../../servers/mongo/transient-errors.ts';
-import { sendWrites } from '../../../servers/mongo/raw/write-commands.ts';
+import { sendWrites, sendApplyOps } from '../../../servers/mongo/raw/write-commands.ts';
 
 interface PendingDocument {
   readonly id: RawBsonField;
@@ -53,10 +53,8 @@ export class PendingOplogWrites {
     const deletes = [...this.#deleted.values()].map((id) => buildBsonDocument([['q', byId(id)], ...ONE_DOCUMENT]));
     const parts = written.flatMap(({ inserted }) => inserted ?? []);
     const updates = written.flatMap(({ id, changes }) => changes.map((change) => ({ id, change })));
-    const bytes = parts.reduce((sum, part) => sum + part.length, 0);
     const deleted = await run(client, to, 'delete', deletes);
-    const refused =
-      parts.length === 0 ? [] : await insertRawDocuments(client, to, { documents: parts.length, bytes, parts });
+    const refused = await insertRawDocuments(client, to, parts);
     const updated = await run(client, to, 'update', updates.map(updateOf), (at, code) =>
       updateOddDocument(client, to, updates[at]!, code),
     );
@@ -111,14 +109,7 @@ async function updateOddDocument(client: MongoClient, to: StorageNamespace, { id
     o2: { _id: rawBsonValue(id) },
     o: rawBsonDocument(change),
   };
-  const options = { alwaysUpsert: false, bypassDocumentValidation: true, writeConcern: { w: 'majority' } };
-  try {
-    await client.db('admin').command({ applyOps: [operation], ...options });
-    return true;
-  } catch (error) {
-    if (isPerItemMongoError(error)) return false;
-    throw error;
-  }
+  return isAcceptedByServer(sendApplyOps(client, [operation]));
 }
 
 /** In their order. It goes on behind a statement that the server refuses, which `retry` may carry out in another way. */

@@ -117,7 +117,7 @@ export async function insertAll(
 /** Throws the error unless another try may succeed. */
 async function pauseIfPassing(error: unknown, signal: AbortSignal): Promise<void> {
   const isOvertaken = error instanceof MongoServerError && OVERTAKEN.has(error.code);
-  if (!isOvertaken && ![error, (error as Error).cause].some(isTransientMongoError)) throw error;
+  if (!isOvertaken && !isTransientMongoError(error)) throw error;
   await monotonicClock.sleep(MEMBER_PAUSE_MS, signal);
 }
 
@@ -134,7 +134,7 @@ function writeIfUnchanged(
       .db(place.database)
       .collection(place.name)
       .findOne<Buffer>(filter, { session, raw: true });
-    if (found === null || !now!.equals(found)) return { count: 0, refused: [] };
+    if (found === null || !now!.equals(found)) return { count: 0, modified: 0, refused: [] };
     const reply = await write({ session });
     if (reply.refused.length === 0) await session.commitTransaction();
     return reply;

@@ -2,17 +2,18 @@
 // was copied: whatever is cut in between, it is in one place or in both, and never in none. A copy never replaces a document: who runs this
 // again, or the other way round, may find there what people have changed since.
 
-import { MongoServerError, type Document, type MongoClient } from 'mongodb';
+import type { Document, MongoClient } from 'mongodb';
 import { LAG_SEVERE_MS } from '../../../../shared/readings/reading.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { mongoFigure } from '../../../../shared/model/mongo.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { eachBsonDocument } from '../../../servers/mongo/raw/bson.ts';
-import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../../../servers/mongo/raw/insert-raw.ts';
 import { readRawCursorDocuments, readRawBatches } from '../../../servers/mongo/raw/raw-batches.ts';
+import { insertRawDocuments } from '../../../servers/mongo/raw/insert-raw.ts';
+import { sendWrites } from '../../../servers/mongo/raw/write-commands.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { toMongoError, withMongoErrors } from '../../../servers/mongo/errors.ts';
+import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import {
   documentToBase64,
   toBsonElement,
@@ -20,6 +21,7 @@ import {
   rawBsonDocument,
   rawBsonValue,
   type BsonElement,
+  encodeDocument,
 } from '../../../servers/mongo/values/documents.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
 import type { StepContext } from '../../engine/runbook.ts';
@@ -220,7 +222,6 @@ async function deleteUnchanged(
   documents: readonly Buffer[],
   byLanguage: boolean,
 ): Promise<number> {
-  if (documents.length === 0) return 0;
   const deletes: Document[] = [];
   for (let first = 0; first < documents.length; first += IN_A_STATEMENT) {
     const some = documents.slice(first, first + IN_A_STATEMENT);
@@ -230,35 +231,10 @@ async function deleteUnchanged(
       ...(byLanguage && { collation: { locale: 'simple' } }),
     });
   }
-  return (await write(client, from, { delete: from.collection, deletes })).count;
+  return (await sendWrites(client, storedAt(from), 'delete', deletes.map(encodeDocument))).count;
 }
 
-const DUPLICATE_KEY = 11_000;
-
-/**
- * Returns which parts of the command the server refuses for what they are. What else goes wrong with a part is in its reply all the same: an
- * election, a full disk, no majority. That is thrown.
- */
-async function write(
-  client: MongoClient,
-  { database, collection }: Namespace,
-  command: Document,
-): Promise<{ readonly refused: Set<number>; readonly count: number }> {
-  const {
-    n,
-    writeErrors = [],
-    writeConcernError,
-  } = await client.db(database).command({ ...command, ordered: false, writeConcern: { w: 'majority' } });
-  const faultOf = (reported: Document) => toMongoError(new MongoServerError(reported), `${database}.${collection}`);
-  if (writeConcernError) throw faultOf(writeConcernError);
-  const refused = new Set<number>();
-  for (const reported of writeErrors as readonly Document[]) {
-    const fault = faultOf(reported);
-    if (reported['code'] !== DUPLICATE_KEY && fault.code !== 'bad_request') throw fault;
-    refused.add(Number(reported['index']));
-  }
-  return { refused, count: Number(n) };
-}
+const storedAt = ({ database, collection: name }: Namespace) => ({ database, name });
 
 interface Copied {
   /** They are in the target as they are here, by its own word and on a majority of its members. */
@@ -269,13 +245,7 @@ interface Copied {
 }
 
 async function copy(client: MongoClient, into: Namespace, documents: readonly Buffer[]): Promise<Copied> {
-  const { refused: failed } = await write(client, into, {
-    insert: into.collection,
-    documents: documents.map(rawBsonDocument),
-  });
-  // An insert replaces an empty timestamp with the current time.
-  const stamped = documents.filter((document, index) => !failed.has(index) && hasEmptyTimestamp(document));
-  await restoreEmptyTimestamps(client, { database: into.database, name: into.collection }, stamped);
+  await insertRawDocuments(client, storedAt(into), documents, { validates: true });
   const there = await readRawCursorDocuments(client, into.database, {
     find: into.collection,
     filter: { _id: { $in: documents.map(idOf) } },

@@ -14,7 +14,7 @@ import {
   COLLECTION_RUNBOOK_DEFAULTS,
   plannedMongoshCommand,
   requireUnchangedDocument,
-  runMajorityWrite,
+  writeOne,
   writeIfUnchanged,
 } from '../../data-edits/documents.ts';
 import {
@@ -112,10 +112,7 @@ function deleteOne(data: OneDocument): ActStep {
     cancellable: false,
     observe: (context) => stepCompletionVerdict(async () => (await findDocumentById(context, data, id)) === null),
     async act(context) {
-      await writeIfUnchanged(context, data, { id, version: data.version }, (q) => ({
-        delete: data.collection,
-        deletes: [{ q, limit: 1 }],
-      }));
+      await writeIfUnchanged(context, data, { id, version: data.version }, 'delete', { limit: 1 });
       return undefined;
     },
   };
@@ -128,8 +125,10 @@ function deleteMany(data: DocumentSelection): ActStep {
     commands: [plannedMongoshCommand(data, 'deleteMany', data.shownFilter)],
     cancellable: true,
     async act(context) {
-      const documents = await changeDocumentsInBatches(context, data, async (q) =>
-        Number((await runMajorityWrite(context, data, { delete: data.collection, deletes: [{ q, limit: 0 }] }))['n']),
+      const documents = await changeDocumentsInBatches(
+        context,
+        data,
+        async (q) => (await writeOne(context, data, 'delete', { q, limit: 0 })).count,
       );
       return text('act.done', { documents });
     },

@@ -133,7 +133,7 @@ const runbook = defineRunbook({
           ? [{ $replaceWith: { $literal: rawBsonDocument(Buffer.from(data.replacement, 'base64')) } }]
           : operatorsOf(data);
         const shown = { id: documentFromBase64(data.id)['_id'], version: data.before };
-        await writeIfUnchanged(context, data, shown, (q) => ({ update: data.collection, updates: [{ q, u }] }));
+        await writeIfUnchanged(context, data, shown, 'update', { u });
         await context.record('written', true);
         return undefined;
       },

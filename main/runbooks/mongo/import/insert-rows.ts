@@ -1,18 +1,17 @@
 // Inserts the rows of a file. The next batch is read while the server writes one, and a row that fails goes to a file with its reason.
 
-import type { Document } from 'mongodb';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { CSV_BOM, csvRow } from '../../../../shared/writers/csv.ts';
 import { limits } from '../../../../shared/limits.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { DataImportFileStore } from '../../../kit/files/import-files.ts';
 import { readImportBatches, type ImportBatch, type ImportFile } from '../../../servers/mongo/import/import-file.ts';
-import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
-import { BSONType, rawBsonValue } from '../../../servers/mongo/values/documents.ts';
 import type { StepContext } from '../../engine/runbook.ts';
 import { formatWriteError } from '../../../servers/mongo/values/print.ts';
 import { runMongoCommand, type Namespace } from '../indexes.ts';
 import { findStoredRows, newRowIdPrefix, withRowIds } from './row-ids.ts';
+import { eachBsonDocument } from '../../../servers/mongo/raw/bson.ts';
+import { writeDocuments } from '../../data-edits/documents.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -35,29 +34,18 @@ export async function insertImportRows(
 
   async function insert({ array, rows, rejected, readBytes }: ImportBatch, rowsBefore: number): Promise<void> {
     const bytes = data.isResumable ? withRowIds(array, idPrefix, rowsBefore) : array;
-    const documents = rawBsonValue({ type: BSONType.array, bytes });
-    const reply: Document =
-      rows.length === 0
-        ? { n: 0 }
-        : await runMongoCommand(context, data, {
-            insert: data.collection,
-            documents,
-            ordered: false,
-            ...MAJORITY_WRITE_CONCERN,
-          });
-    const refused = (reply['writeErrors'] ?? []) as readonly Document[];
+    const documents: Buffer[] = [];
+    eachBsonDocument(bytes, (from, to) => documents.push(bytes.subarray(from, to)));
+    const { refused } = await writeDocuments(context, data, 'insert', Buffer.concat(documents));
     // An earlier try may have sent this batch, and lost only the reply.
     const mayBeStored = earlierPrefix !== undefined && rowsBefore <= rowsDone && refused.length > 0;
     const stored = mayBeStored ? await findStoredRows(context, data, bytes) : new Set<number>();
-    const faults = refused.filter((fault) => !stored.has(Number(fault['index'])));
+    const faults = refused.filter(({ index }) => !stored.has(index));
     const failed = [
       ...rejected.map((row) => ({ ...row, reason: row.error.message })),
-      ...faults.map((fault) => ({
-        ...rows[Number(fault['index'])]!,
-        reason: formatWriteError(fault),
-      })),
+      ...faults.map(({ index, error }) => ({ ...rows[index]!, reason: formatWriteError(error) })),
     ].toSorted((a, b) => a.line - b.line);
-    total.documents += Number(reply['n']) + refused.length - faults.length;
+    total.documents += rows.length - faults.length;
     if (failed.length > 0) {
       const header = total.rejected === 0 ? CSV_BOM + csvRow(['line', 'reason', 'row']) : '';
       const lines = failed.map(({ line, reason, source }) =>

@@ -18,7 +18,7 @@ import {
   MAX_DOCUMENT_TEXT_LENGTH,
   COLLECTION_RUNBOOK_DEFAULTS,
   plannedMongoshCommand,
-  runMajorityWrite,
+  writeOne,
 } from '../../data-edits/documents.ts';
 import { plannedValueChange } from '../../data-edits/parts.ts';
 import { defineRunbook, concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
@@ -88,7 +88,7 @@ export const mongoInsertDocumentRunbook = defineRunbook({
               (await findDocumentById(context, data, id))?.toString('base64') === data.document,
           ),
         async act(context) {
-          await runMajorityWrite(context, data, { insert: data.collection, documents: [document] });
+          await writeOne(context, data, 'insert', document);
           // An application may change or take the document at once.
           await Promise.all([context.record('inserted', true), context.output('id', formatMongosh(id))]);
           return text('act.done', { id: formatMongosh(id) });

@@ -14,7 +14,7 @@ import {
 import { parseDocumentFields } from '../../../servers/mongo/values/parse.ts';
 import { formatFieldsForPlan } from '../../../servers/mongo/values/print.ts';
 import type { Step } from '../../engine/runbook.ts';
-import { COLLECTION_RUNBOOK_DEFAULTS, plannedMongoshCommand, runMajorityWrite } from '../../data-edits/documents.ts';
+import { COLLECTION_RUNBOOK_DEFAULTS, plannedMongoshCommand, writeOne } from '../../data-edits/documents.ts';
 import {
   changeDocumentsInBatches,
   sampleDocumentChange,
@@ -97,12 +97,10 @@ const runbook = defineRunbook({
       cancellable: true,
       async act(context) {
         const { u } = documentFromBase64(data.update);
-        const documents = await changeDocumentsInBatches(context, data, async (q) =>
-          Number(
-            (await runMajorityWrite(context, data, { update: data.collection, updates: [{ q, u, multi: true }] }))[
-              'nModified'
-            ],
-          ),
+        const documents = await changeDocumentsInBatches(
+          context,
+          data,
+          async (q) => (await writeOne(context, data, 'update', { q, u, multi: true })).modified,
         );
         return text('act.done', { documents });
       },

@@ -3,6 +3,7 @@
 import { type Document, type MongoClient, MongoServerError } from 'mongodb';
 import { withoutIcuVersion, type CollectionMetadata } from './metadata.ts';
 import type { Namespace } from './names.ts';
+import { sendApplyOps } from '../raw/write-commands.ts';
 
 const NAMESPACE_NOT_FOUND = 26;
 
@@ -33,14 +34,10 @@ export async function createCollection(
 
 /** Does nothing if there is no such collection. */
 export async function dropCollection(client: MongoClient, { database, name }: Namespace): Promise<void> {
-  const majority = { writeConcern: { w: 'majority' } };
   try {
     // A server refuses to drop stored functions, except as an entry of an oplog.
-    if (name === 'system.js')
-      await client
-        .db('admin')
-        .command({ applyOps: [{ op: 'c', ns: `${database}.$cmd`, o: { drop: name } }], ...majority });
-    else await client.db(database).command({ drop: name, ...majority });
+    if (name === 'system.js') await sendApplyOps(client, [{ op: 'c', ns: `${database}.$cmd`, o: { drop: name } }]);
+    else await client.db(database).command({ drop: name, writeConcern: { w: 'majority' } });
   } catch (error) {
     if (!(error instanceof MongoServerError && error.code === NAMESPACE_NOT_FOUND)) throw error;
   }

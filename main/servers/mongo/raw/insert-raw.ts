@@ -5,9 +5,8 @@ import type { MongoClient } from 'mongodb';
 import { isRefused } from '../errors.ts';
 import type { StorageNamespace } from '../collections/list-collections.ts';
 import { buildBsonDocument, eachBsonField, hasFieldOfType, type RawBsonField } from './bson.ts';
-import type { DocumentBatch } from './split-documents.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { sendWrites, type WriteOptions } from './write-commands.ts';
+import { sendWrites, type WriteOptions, eachDocumentOf } from './write-commands.ts';
 
 export interface RefusedDocument {
   readonly document: Buffer;
@@ -18,14 +17,12 @@ export interface RefusedDocument {
 export async function insertRawDocuments(
   client: MongoClient,
   to: StorageNamespace,
-  { documents, parts }: DocumentBatch,
+  parts: readonly Buffer[],
   options: Pick<WriteOptions, 'validates'> = {},
 ): Promise<readonly RefusedDocument[]> {
-  const { count, refused: errors } = await sendWrites(client, to, 'insert', parts, options);
-  if (count + errors.length !== documents)
-    throw appError('internal', 'backup.went', { database: to.database, collection: to.name, n: count, documents });
+  const { refused: errors } = await sendWrites(client, to, 'insert', parts, options);
   const codes = new Map(errors.map(({ index, code }) => [index, code]));
-  const all = errors.length === 0 ? [] : parts.flatMap(eachOf);
+  const all = errors.length === 0 ? [] : parts.flatMap(eachDocumentOf);
   const isIn = (_: Buffer, index: number): boolean => !codes.has(index);
   const stamped =
     errors.length === 0 ? parts.flatMap(withEmptyTimestamps) : all.filter(isIn).flatMap(withEmptyTimestamps);
@@ -56,13 +53,6 @@ function withEmptyTimestamps(documents: Buffer): readonly Buffer[] {
     if (hasFieldOfType(documents, from, TIMESTAMP)) found.push(documents.subarray(from, to));
   }
   return found.filter(hasEmptyTimestamp);
-}
-
-function eachOf(documents: Buffer): readonly Buffer[] {
-  const found: Buffer[] = [];
-  for (let from = 0; from < documents.length; from += documents.readInt32LE(from))
-    found.push(documents.subarray(from, from + documents.readInt32LE(from)));
-  return found;
 }
 
 /** Gives inserted documents back the values they were given with. One that is gone again stays so. */

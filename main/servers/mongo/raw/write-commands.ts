@@ -1,9 +1,10 @@
-// The one way in which a restore, a replay and a revert send inserts, updates and deletes. Statements go as bytes, a majority confirms them,
-// and a document that the server refuses is told apart from a server that cannot work now.
+// The one way in which documents are written, which `house.test.ts` checks. A write counts once a majority has it, so no election rolls it
+// back. What the server refuses is returned, and never sent again. A server that cannot work now is thrown as the driver throws it, so the
+// run waits for a primary and takes its step up again.
 
 import { MongoServerError, type ClientSession, type Document, type MongoClient } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
-import { rawDocumentSequence } from '../wire/bulk-connection.ts';
+import { batchDocumentCount, rawDocumentSequence } from '../wire/bulk-connection.ts';
 import type { StorageNamespace } from '../collections/list-collections.ts';
 import { timeSeriesName } from '../collections/names.ts';
 import { isPerItemMongoError } from '../transient-errors.ts';
@@ -11,8 +12,10 @@ import { isPerItemMongoError } from '../transient-errors.ts';
 const FIELD_OF_COMMAND = { delete: 'deletes', update: 'updates', insert: 'documents' } as const;
 export type WriteCommand = keyof typeof FIELD_OF_COMMAND;
 
-/** A message takes 48 MB, so two statements of the largest size always fit. */
+/** A message takes 48 MB. */
 const MAX_COMMAND_BYTES = 2 * 16 * 1024 * 1024;
+/** The server's `maxWriteBatchSize`. */
+const MAX_COMMAND_STATEMENTS = 100_000;
 
 export interface WriteOptions {
   /** The first refusal ends the command. */
@@ -29,11 +32,12 @@ export interface WriteOptions {
 export interface WriteReply {
   /** The documents that were inserted, matched or deleted. */
   readonly count: number;
-  /** Without the server's messages, which quote values. */
-  readonly refused: readonly { readonly index: number; readonly code: number }[];
+  readonly modified: number;
+  /** `error` quotes values, so it is only for whoever supplied them. */
+  readonly refused: readonly { readonly index: number; readonly code: number; readonly error: Document }[];
 }
 
-/** Throws if the server cannot work now. A buffer may hold several documents if all buffers fit into one command. */
+/** A buffer may hold several statements. They are sent in their order, in as many commands as the server's limits require. */
 export async function sendWrites(
   client: MongoClient,
   { database, name: collection, ...raw }: StorageNamespace,
@@ -45,15 +49,12 @@ export async function sendWrites(
   // A time series has no validator of its user, and MongoDB 8.3 refuses every bucket that comes with a bypass.
   const bypasses = !validates && command !== 'delete' && !raw.rawData && timeSeriesName(collection) === null;
   const refused: WriteReply['refused'][number][] = [];
-  let count = 0;
-  for (let from = 0, to = 1; from < statements.length && !(isOrdered && refused.length > 0); from = to++) {
-    let bytes = statements[from]!.length;
-    while (to < statements.length && bytes + statements[to]!.length <= MAX_COMMAND_BYTES)
-      bytes += statements[to++]!.length;
+  let [count, modified, sent] = [0, 0, 0];
+  for (const sequence of inCommands(field, statements)) {
     const reply = await client.db(database).command(
       {
         [command]: collection,
-        [field]: rawDocumentSequence(field, statements.slice(from, to)),
+        [field]: sequence,
         ordered: isOrdered,
         ...(bypasses && { bypassDocumentValidation: true }),
         ...(collectionUUID !== undefined && { collectionUUID }),
@@ -62,22 +63,52 @@ export async function sendWrites(
       },
       session && { session },
     );
-    for (const { index, code } of (reply['writeErrors'] ?? []) as WriteReply['refused']) {
-      const cause: unknown = serverError({ code });
-      if (!isPerItemMongoError(cause))
-        throw appError('unreachable', 'backup.took-no-documents-error', { database, collection, code }, { cause });
-      refused.push({ index: from + index, code });
-    }
-    if (reply['writeConcernError']) {
-      const cause = serverError(reply['writeConcernError']);
-      throw appError('unreachable', 'backup.majority-did-not-take-documents', { database, collection }, { cause });
+    for (const error of (reply['writeErrors'] ?? []) as readonly Document[]) {
+      const { index, code } = error;
+      const thrown = new MongoServerError({ code, message: `error ${code}` });
+      if (!isPerItemMongoError(thrown)) throw thrown;
+      refused.push({ index: sent + index, code, error });
     }
     count += Number(reply['n']);
+    modified += Number(reply['nModified'] ?? 0);
+    sent += batchDocumentCount(sequence);
+    if (isOrdered && refused.length > 0) return { count, modified, refused };
   }
-  return { count, refused };
+  // A server stops at the first document if the collection has another UUID.
+  if (command === 'insert' && collectionUUID === undefined && count + refused.length !== sent)
+    throw appError('internal', 'backup.went', { database, collection, n: count, documents: sent });
+  return { count, modified, refused };
 }
 
-const serverError = ({ code }: Document): MongoServerError => new MongoServerError({ code, message: `error ${code}` });
+function* inCommands(field: string, parts: readonly Buffer[]): Generator<object> {
+  const all = rawDocumentSequence(field, parts);
+  const [count, bytes] = [batchDocumentCount(all), parts.reduce((sum, { length }) => sum + length, 0)];
+  if (count > 1 && (count > MAX_COMMAND_STATEMENTS || bytes > MAX_COMMAND_BYTES)) {
+    const each = parts.flatMap(eachDocumentOf);
+    for (const half of [each.slice(0, count >> 1), each.slice(count >> 1)]) yield* inCommands(field, half);
+  } else if (count > 0) yield all;
+}
+
+/** `documents`: one after another. */
+export function eachDocumentOf(documents: Buffer): readonly Buffer[] {
+  const found: Buffer[] = [];
+  for (let from = 0; from < documents.length; from += documents.readInt32LE(from))
+    found.push(documents.subarray(from, from + documents.readInt32LE(from)));
+  return found;
+}
+
+/** Entries of an oplog. With `w: 1` the caller has to find out whether a majority has got them from the same primary. */
+export async function sendApplyOps(client: MongoClient, applyOps: readonly Document[], w: 1 | 'majority' = 'majority') {
+  const command = { applyOps, alwaysUpsert: false, bypassDocumentValidation: true, writeConcern: { w } };
+  await client
+    .db('admin')
+    .command(command)
+    .catch((error: unknown) => {
+      // The entries before a refused one have taken effect, and the driver hides that no majority has them.
+      const unconfirmed = error instanceof MongoServerError && error.errorResponse['writeConcernError'];
+      throw unconfirmed ? new MongoServerError(unconfirmed) : error;
+    });
+}
 
 export const DUPLICATE_KEY = 11_000;
 export const DOCUMENT_VALIDATION_FAILURE = 121;

@@ -7,6 +7,7 @@ import { rawBsonDocument } from '../../../../servers/mongo/values/documents.ts';
 import { namespaceOf } from '../../../../servers/mongo/collections/names.ts';
 import { isPerItemMongoError } from '../../../../servers/mongo/transient-errors.ts';
 import type { BatchedOplogOperation, OplogWriteTarget } from './lanes.ts';
+import { sendApplyOps } from '../../../../servers/mongo/raw/write-commands.ts';
 
 export interface ApplyOpsContext {
   readonly client: MongoClient;
@@ -19,6 +20,7 @@ export interface ApplyOpsContext {
 }
 
 const NAMESPACE_NOT_FOUND = 26;
+const PRIMARY_STEPPED_DOWN = 189;
 const UPDATE_FAILED = 218;
 /** Newer servers say of an update that finds no document only that something went wrong. */
 const UNKNOWN_ERROR = 8;
@@ -49,6 +51,8 @@ function notApplied(operations: readonly BatchedOplogOperation[], error: unknown
 
 /** Waits for a majority only once, by repeating the last operation that changed something. */
 async function sendOneByOne(applying: ApplyOpsContext, operations: readonly BatchedOplogOperation[]): Promise<void> {
+  const term = async () => String((await applying.client.db('admin').command({ hello: 1 }))['electionId']);
+  const began = await term();
   let last: BatchedOplogOperation | undefined;
   for (const each of operations) {
     if (applying.refused.has(each.to)) continue;
@@ -62,6 +66,9 @@ async function sendOneByOne(applying: ApplyOpsContext, operations: readonly Batc
     }
   }
   if (last) await send(applying, [last], 'majority');
+  // A new primary confirms the last operation even if it lacks the earlier ones.
+  if ((await term()) !== began)
+    throw new MongoServerError({ code: PRIMARY_STEPPED_DOWN, message: 'PrimarySteppedDown' });
 }
 
 /** A bucket holds many measurements, and a server that refuses one usually cannot read the format of any. */
@@ -98,15 +105,9 @@ async function send(
   operations: readonly BatchedOplogOperation[],
   w: 1 | 'majority',
 ): Promise<void> {
-  await client.db('admin').command({
-    applyOps: operations.map(({ op, to, o, o2 }) => {
-      const ns = namespaceOf(to.place);
-      return op === 'u' && o2
-        ? { op, ns, o: rawBsonDocument(o), o2: rawBsonDocument(o2) }
-        : { op, ns, o: rawBsonDocument(o) };
-    }),
-    alwaysUpsert: false,
-    bypassDocumentValidation: true,
-    writeConcern: { w },
+  const entries = operations.map(({ op, to, o, o2 }) => {
+    const entry = { op, ns: namespaceOf(to.place), o: rawBsonDocument(o) };
+    return op === 'u' && o2 ? { ...entry, o2: rawBsonDocument(o2) } : entry;
   });
+  await sendApplyOps(client, entries, w);
 }

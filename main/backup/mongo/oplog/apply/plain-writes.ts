@@ -2,7 +2,6 @@
 // server does not take in this way is handed back, for `applyOps`.
 
 import type { MongoClient } from 'mongodb';
-import { AppError } from '../../../../../shared/errors.ts';
 import { encodeDocument, rawBsonValue } from '../../../../servers/mongo/values/documents.ts';
 import { requireDocumentId } from '../../../../servers/mongo/raw/id-order.ts';
 import { sendWrites } from '../../../../servers/mongo/raw/write-commands.ts';
@@ -36,7 +35,7 @@ async function isTaken(
     const reply = await sendWrites(client, to.place, isInsert ? 'insert' : 'delete', statements, { collectionUUID });
     return reply.refused.length === 0;
   } catch (error) {
-    if (error instanceof AppError || isPerItemMongoError(error)) return false;
+    if (isPerItemMongoError(error)) return false;
     throw error;
   }
 }
