@@ -231,6 +231,13 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     },
     load: () => import('./desk/desk.ts'),
   },
+  hazards: {
+    shows:
+      'through failovers, kills, limits and denials, a bulk job that ends with 0 is whole, stays in its scope, and has a way back (rounds)',
+    fullCount: 1,
+    small: { group: 3, count: 1, only: 'redis-restore-keep/none' },
+    load: () => import('./hazards/main.ts'),
+  },
   size: {
     shows:
       'a backup that outlasts the snapshot history is one point in time, in a bucket, whatever is killed (--only long: 11 minutes)',

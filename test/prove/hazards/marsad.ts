@@ -1,0 +1,94 @@
+// Marsad's command line on a machine of its own. The proof knows nothing else of Marsad, so it can try any release.
+
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import type { Lifetime } from '../../../shared/lifetime.ts';
+
+export const USER = { name: 'marsad', password: 'password-of-the-proof' };
+
+export interface Ended {
+  /** Null: it was killed. */
+  readonly code: number | null;
+  /** What `--json` printed, if anything. */
+  readonly json: Printed | undefined;
+}
+
+interface Printed {
+  readonly runId?: string;
+  readonly status?: string;
+  readonly result?: Readonly<Record<string, string>>;
+  readonly next?: readonly { readonly command: string }[];
+}
+
+export type Marsad = ReturnType<typeof openMarsad>;
+
+/** `cache` is shared by all cells, because Marsad's first start fills it. */
+export function openMarsad(program: readonly string[], folder: string, cache: string, lifetime: Lifetime) {
+  const env: NodeJS.ProcessEnv = {
+    ...process.env,
+    XDG_CONFIG_HOME: join(folder, 'config'),
+    XDG_DATA_HOME: join(folder, 'data'),
+    XDG_CACHE_HOME: cache,
+    NODE_COMPILE_CACHE: join(cache, 'compiled'),
+    MARSAD_LAB_DIR: join(folder, 'lab'),
+    MARSAD_PROFILE: 'target',
+    MARSAD_REDIS_PASSWORD: USER.password,
+    MARSAD_MONGO_PASSWORD: USER.password,
+    AWS_EC2_METADATA_DISABLED: 'true',
+    MARSAD_SMALL_LIMITS: 'outageWaitMs', // 20 s for a lost server, and not five minutes
+    NO_COLOR: '1',
+  };
+
+  function start(...words: readonly string[]) {
+    const all = [...words, ...(words[0] === 'run' ? ['--yes'] : []), ...(words.includes('--out') ? [] : ['--json'])];
+    const child = spawn(program[0]!, [...program.slice(1), ...all], { env, stdio: ['ignore', 'pipe', 'pipe'] });
+    const kill = (): void => void child.kill('SIGKILL');
+    const output = { stdout: '', stderr: '' };
+    for (const stream of ['stdout', 'stderr'] as const)
+      child[stream].setEncoding('utf8').on('data', (text: string) => (output[stream] += text));
+    const ended = once(child, 'close').then(([code]): Ended => {
+      const json = parsed(output.stdout);
+      const brief = JSON.stringify({ ...json, steps: undefined }).slice(0, 3000);
+      marsad.transcript += `$ marsad ${words.join(' ')}\n${output.stderr}${brief}\nexit code ${code}\n\n`;
+      return { code, json };
+    });
+    lifetime.add(async () => void (kill(), await ended));
+    return { output, ended, kill };
+  }
+
+  const marsad = {
+    folder,
+    env,
+    transcript: '',
+    start,
+    /** For what prepares a cell. */
+    async must(...words: readonly string[]): Promise<Printed> {
+      const { code, json } = await start(...words).ended;
+      assert.equal(code, 0, `marsad ${words.join(' ')} ended with ${code}`);
+      return json!;
+    },
+    async saveProfiles(profiles: readonly object[]): Promise<void> {
+      await mkdir(join(folder, 'config', 'marsad'), { recursive: true });
+      await writeFile(join(folder, 'config', 'marsad', 'profiles.json'), JSON.stringify({ version: 1, profiles }));
+    },
+  };
+  return marsad;
+}
+
+function parsed(text: string): Printed | undefined {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined; // a refusal or a killed run prints no document
+  }
+}
+
+/** The words of a printed command after `marsad`, as a shell reads them. */
+export async function wordsOf(line: string): Promise<string[]> {
+  const { stdout } = await promisify(execFile)('sh', ['-c', `printf '%s\\0' ${line}`]);
+  return stdout.split('\0').slice(1, -1);
+}
