@@ -3,13 +3,14 @@
 export { compareConnections } from './between/compare.ts';
 export { parseFilter } from './between/mongo/compare-collections.ts';
 export { type CopiedCollection, copyCollectionFrom } from './between/mongo/copy-collection.ts';
-export { type StagedCopy, placeCopies, stagedNamespaceOf, tryViewOf } from './between/mongo/place-copies.ts';
+export { type StagedCopy, placeCopies, stagedNamespaceOf, tryDefinitionOf } from './between/mongo/place-copies.ts';
 export {
   collectionPatterns,
   isCollectionChosen,
-  listChosenCollections,
+  chooseCollections,
   patternsInDatabase,
-} from './between/mongo/read-documents.ts';
+} from './between/mongo/choose-collections.ts';
+export { hasDocument } from './between/mongo/read-documents.ts';
 export { type DatabasePair, chosenDatabases, readChosenDefinitions } from './between/redis/compare-keys.ts';
 export {
   type KeysEstimate,

@@ -41,16 +41,25 @@ export interface InternalNamespaces {
 
 export function internalNamespaces(restores: Iterable<string>): InternalNamespaces {
   const ids = new Set(restores);
-  return {
-    hasDatabase: (name) => SYSTEM_DATABASES.has(name) || ids.has(restoreIdOfDatabase(name) ?? ''),
-    hasCollection: (name) => ids.has(parseRestoreCollectionName(name)?.id ?? ''),
-  };
+  return namespacesOf((id) => ids.has(id));
 }
 
-/** `further`: restores known from elsewhere. A user who may not read the records is shown everything else he may see. */
+const namespacesOf = (isRestore: (id: string) => boolean): InternalNamespaces => ({
+  hasDatabase: (name) => SYSTEM_DATABASES.has(name) || isRestore(restoreIdOfDatabase(name) ?? ''),
+  hasCollection: (name) => isRestore(parseRestoreCollectionName(name)?.id ?? ''),
+});
+
+/** The end of a run's id: three digits of its time, the Z, and four random characters. */
+const RESTORE_ID = /^\d{3}z[a-z0-9]{4}$/;
+
+/**
+ * `further`: restores known from elsewhere. A user who may not read the records is shown everything else, because a backup must leave out
+ * nothing on a guess. With `by-name`, the form of the id decides for that user.
+ */
 export async function readInternalNamespaces(
   client: MongoClient,
   further: Iterable<string> = [],
+  withoutRecords?: 'by-name',
 ): Promise<InternalNamespaces> {
   const options = { projection: { _id: 1 }, readPreference: 'primaryPreferred' } as const;
   try {
@@ -62,6 +71,6 @@ export async function readInternalNamespaces(
     return internalNamespaces([...records.map(({ _id }) => _id), ...further]);
   } catch (error) {
     if (!isRefused(error)) throw error;
-    return internalNamespaces(further);
+    return withoutRecords ? namespacesOf((id) => RESTORE_ID.test(id)) : internalNamespaces(further);
   }
 }

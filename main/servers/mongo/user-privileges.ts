@@ -17,3 +17,12 @@ export async function readUserPrivileges(client: MongoClient): Promise<readonly 
     throw error;
   }
 }
+
+/** To other users `listDatabases` shows only the databases on which they have a privilege, and does not say so. */
+export async function seesAllDatabases(client: MongoClient): Promise<boolean> {
+  const showsAll = ({ resource, actions }: Document): boolean =>
+    resource.anyResource === true ||
+    actions.includes('listDatabases') ||
+    (resource.db === '' && resource.collection === '');
+  return (await readUserPrivileges(client))?.some(showsAll) ?? true;
+}

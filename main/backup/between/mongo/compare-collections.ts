@@ -2,11 +2,12 @@
 
 import type { Document } from 'mongodb';
 import type { ComparisonRequest } from '../../../../shared/contract/compare.ts';
+import type { Wording } from '../../../../shared/text.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { retry } from '../../../../shared/errors/retry.ts';
-import { appError, errorWording } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { monotonicClock } from '../../../kit/system-clock.ts';
+import { errorPart, errorWordingWithHint } from '../../../kit/app-error.ts';
+import { evidenceOf } from '../../../kit/evidence.ts';
 import { isOutageError } from '../../../servers/connect/server-error.ts';
 import type { ListedCollection } from '../../../servers/mongo/collections/list-collections.ts';
 import {
@@ -15,8 +16,7 @@ import {
   isIdOrClusteredIndex,
   withoutIcuVersion,
 } from '../../../servers/mongo/collections/metadata.ts';
-import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
-import { afterTransientError } from '../../../servers/mongo/transient-errors.ts';
+import { namespaceOf, parseNamespace } from '../../../servers/mongo/collections/names.ts';
 import { documentEntries, encodeDocument } from '../../../servers/mongo/values/documents.ts';
 import { parseDocument, withTimeOfNow } from '../../../servers/mongo/values/parse.ts';
 import { formatMongoshIndented } from '../../../servers/mongo/values/print.ts';
@@ -24,8 +24,8 @@ import { differenceKindOf, type CompareOptions, type DifferenceDetails } from '.
 import { onMongoOf, type Side } from '../side.ts';
 import { Suspects } from '../suspects.ts';
 import { compareDocuments, compareMeasurements } from './compare-documents.ts';
-import { collectionPatterns, isCollectionChosen, listChosenCollections, patternsInDatabase } from './read-documents.ts';
 import { differentFields } from './same-document.ts';
+import { chooseCollections, collectionPatterns, isCollectionChosen, patternsInDatabase } from './choose-collections.ts';
 
 const COLLECTIONS_AT_ONCE = 4;
 
@@ -45,37 +45,15 @@ export async function compareCollections(
   const { findings, signal, otherNamespace } = options;
   const filter = parseFilter(options.filter, Date.now());
   const patterns = collectionPatterns(options.collections);
-  const otherPatterns = patternsInDatabase(patterns, otherNamespace);
-  const list = (side: Side, chosen: readonly string[]) =>
-    onMongoOf(side, () =>
-      retry(() => listChosenCollections(side.mongo!.client(), chosen), afterTransientError(signal)),
-    );
-  const listPairs = async (): Promise<ReadonlyMap<string, Pair>> => {
-    const lists = await Promise.all([list(here, patterns), list(other, otherPatterns)]);
-    const isMixed =
-      lists.flat().some(({ type }) => type === 'timeseries') &&
-      (await hasSeriesIndex(here)) !== (await hasSeriesIndex(other));
-    const [own = [], others = []] = isMixed ? lists.map((each) => each.map(withoutSeriesIndex)) : lists;
-    // A name that is mistyped would otherwise be equal on both sides.
-    const unknown = patterns.find(
-      (pattern, index) =>
-        pattern !== '*.*' &&
-        !own.some((each) => isCollectionChosen(pattern, each)) &&
-        !others.some((each) => isCollectionChosen(otherPatterns[index]!, each)),
-    );
-    if (unknown) throw appError('not_found', 'between.no-collection-on-either', { pattern: unknown });
-    const pairs = new Map<string, Pair>(own.map((each) => [namespaceOf(each), [each, null]]));
-    for (const each of others) {
-      const where = otherNamespace ? `${patterns[0]!.split('.')[0]}.${each.name}` : namespaceOf(each);
-      pairs.set(where, [pairs.get(where)?.[0] ?? null, each]);
-    }
-    return pairs;
-  };
-  let pairs = await listPairs();
+  const list = () => listPairs([here, other], patterns, otherNamespace, signal);
+  let { pairs, unread } = await list();
   if ([...pairs.values()].some((pair) => definitionDifferences(pair).length > 0)) {
     await monotonicClock.sleep(options.settleMs, signal);
-    pairs = await listPairs();
+    ({ pairs, unread } = await list());
   }
+  for (const [where, reason] of unread) findings.unread(where, reason);
+  /** The collections in which the filter has selected nothing on either side. */
+  const idle = new Set<string>();
   findings.collections = pairs.size;
   const suspects = new Suspects(options);
   const compareOne = async ([where, [own, others]]: [string, Pair], stopped: AbortSignal): Promise<void> => {
@@ -88,14 +66,72 @@ export async function compareCollections(
       { side: other, collection: others },
     ] as const;
     const compare = own.type === 'timeseries' ? compareMeasurements : compareDocuments;
-    await compare({ ...options, signal: stopped, pair, filter, part, suspects }).catch((error: unknown) => {
+    try {
+      const documents = await compare({ ...options, signal: stopped, pair, filter, part, suspects });
+      if (filter && documents === 0) idle.add(where);
+    } catch (error) {
       if (!(error instanceof AppError) || stopped.aborted || isOutageError(error) || error.code === 'internal')
         throw error;
-      findings.unread(where, errorWording(error));
-    });
+      findings.unread(where, errorWordingWithHint(error));
+    }
   };
   await mapConcurrently([...pairs], COLLECTIONS_AT_ONCE, compareOne, signal);
   await suspects.settleAll();
+  // A mistyped filter would otherwise be equal on both sides.
+  for (const pattern of options.allowsIdlePatterns ? [] : patterns) {
+    const chosen = [...pairs].filter(
+      ([where, [own]]) => own?.type !== 'view' && isCollectionChosen(pattern, parseNamespace(where)),
+    );
+    if (chosen.length > 0 && chosen.every(([where]) => idle.has(where)))
+      findings.unread(pattern, errorPart('between.filter-matches-nothing'));
+  }
+}
+
+/** A database that either side cannot list is left out on both, so its collections are neither missing nor extra. */
+async function listPairs(
+  sides: readonly [Side, Side],
+  patterns: readonly string[],
+  otherNamespace: string | undefined,
+  signal: AbortSignal,
+) {
+  const chosen = await Promise.all([
+    chooseCollections(sides[0], patterns, signal),
+    chooseCollections(sides[1], patternsInDatabase(patterns, otherNamespace), signal),
+  ]);
+  const unread = chosen.flatMap(({ unlisted }): [where: string, reason: Wording][] =>
+    unlisted ? [['*.*', unlisted]] : [],
+  );
+  const databases = otherNamespace
+    ? [parseNamespace(patterns[0]!).database]
+    : [...new Set(chosen.flatMap((each) => [...each.databases, ...each.unseen]))];
+  const pairs = new Map<string, Pair>();
+  const unlisted = new Set<string>();
+  await mapConcurrently(databases, COLLECTIONS_AT_ONCE, async (database) => {
+    const [own, others] = await Promise.all([
+      evidenceOf(chosen[0].collectionsOf(database)),
+      evidenceOf(chosen[1].collectionsOf(otherNamespace ?? database)),
+    ]);
+    for (const each of [own, others]) if (each.state !== 'read') unread.push([`${database}.*`, each.reason]);
+    if (own.state !== 'read' || others.state !== 'read') return void unlisted.add(database);
+    const isMixed =
+      [...own.value, ...others.value].some(({ type }) => type === 'timeseries') &&
+      (await hasSeriesIndex(sides[0])) !== (await hasSeriesIndex(sides[1]));
+    const [a, b] = [own, others].map(
+      ({ value }) => new Map(value.map((each) => [each.name, isMixed ? withoutSeriesIndex(each) : each])),
+    );
+    for (const name of new Set([...a!.keys(), ...b!.keys()]))
+      pairs.set(namespaceOf({ database, name }), [a!.get(name) ?? null, b!.get(name) ?? null]);
+  });
+  // A mistyped name would otherwise be equal on both sides.
+  const found = [...pairs.keys()].map(parseNamespace);
+  for (const pattern of patterns)
+    if (
+      pattern !== '*.*' &&
+      !unlisted.has(parseNamespace(pattern).database) &&
+      !found.some((each) => isCollectionChosen(pattern, each))
+    )
+      unread.push([pattern, errorPart('between.no-collection-on-either')]);
+  return { pairs, unread };
 }
 
 const WIRE_VERSION_6_3 = 20;

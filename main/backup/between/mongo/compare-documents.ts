@@ -76,15 +76,20 @@ class Cursor {
   }
 }
 
-/** Calls `step` until both are read. It gets each side's document, or undefined after the last, and returns which of them it has used. */
+/**
+ * Calls `step` until both are read, and returns how many documents both had. `step` gets each side's document, or undefined after the last,
+ * and returns which of them it has used.
+ */
 async function walkSideBySide(
   [here, other]: readonly Cursor[],
   step: (here: Buffer | undefined, other: Buffer | undefined) => 'here' | 'other' | 'both',
   onBatch?: (documents: number) => Promise<void>,
-): Promise<void> {
+): Promise<number> {
+  let read = 0;
   try {
     while (!here!.isOver || !other!.isOver) {
-      const [documents] = await Promise.all([here!.fill(), other!.fill()]);
+      const [documents, others] = await Promise.all([here!.fill(), other!.fill()]);
+      read += documents + others;
       while (!here!.needsBatch && !other!.needsBatch && !(here!.isOver && other!.isOver)) {
         const used = step(here!.document, other!.document);
         if (used !== 'other') here!.next();
@@ -92,6 +97,7 @@ async function walkSideBySide(
       }
       await onBatch?.(documents);
     }
+    return read;
   } finally {
     await Promise.allSettled([here!.close(), other!.close()]);
   }
@@ -133,7 +139,7 @@ interface SuspectDocument {
   readonly isOfOther: boolean;
 }
 
-export async function compareDocuments(options: ComparedCollection): Promise<void> {
+export async function compareDocuments(options: ComparedCollection): Promise<number> {
   const { pair, filter, suspects, signal } = options;
   const reread = rereadDocuments(options);
   const suspect = (here: Buffer | undefined, other: Buffer | undefined): void => {
@@ -151,7 +157,7 @@ export async function compareDocuments(options: ComparedCollection): Promise<voi
   const cursors = pair.map(
     ({ side, collection }) => new Cursor(side, readInIdOrder(side.mongo!.client(), collection, { filter }, signal)),
   );
-  await walkSideBySide(cursors, step, countAndMakeRoom(options));
+  return walkSideBySide(cursors, step, countAndMakeRoom(options));
 }
 
 function isSameContent({ fieldOrder, findings }: CompareOptions, here: Buffer, other: Buffer): boolean {
@@ -222,13 +228,13 @@ type Surplus = Map<string, { count: number; readonly document: Buffer }>;
  * Measurements have no unique _id, and servers put them into different buckets. So those of each point in time are compared as a whole,
  * and one that was changed is missing here and extra there.
  */
-export async function compareMeasurements(options: ComparedCollection): Promise<void> {
+export async function compareMeasurements(options: ComparedCollection): Promise<number> {
   const { pair, filter, part, findings, suspects, signal } = options;
   const timeFields = pair.map(({ collection }) => String(collection.options['timeseries'].timeField));
   const walk = async (
     times: readonly RawBsonField[] | null,
     onSurplus: (time: RawBsonField, surplus: Surplus) => void,
-  ): Promise<void> => {
+  ): Promise<number> => {
     const cursors = pair.map(({ side, collection }, index) => {
       const field = timeFields[index]!;
       const only = times ? narrowed(filter, { [field]: { $in: times.map(rawBsonValue) } }) : (filter ?? {});
@@ -258,8 +264,9 @@ export async function compareMeasurements(options: ComparedCollection): Promise<
       else surplus.set(digest, known);
       return isHere ? 'here' : 'other';
     };
-    await walkSideBySide(cursors, step, times ? undefined : countAndMakeRoom(options));
+    const read = await walkSideBySide(cursors, step, times ? undefined : countAndMakeRoom(options));
     endTime();
+    return read;
   };
   const fingerprintsOf = (surplus: Surplus): [number, number] => {
     const sums: [number, number] = [0, 0];
@@ -286,5 +293,5 @@ export async function compareMeasurements(options: ComparedCollection): Promise<
         onDifferent(subject, { fingerprints: fingerprintsOf(surplus), report });
       });
   };
-  await walk(null, (time, surplus) => suspects.add(reread, time, 0, fingerprintsOf(surplus)));
+  return walk(null, (time, surplus) => suspects.add(reread, time, 0, fingerprintsOf(surplus)));
 }

@@ -23,15 +23,19 @@ export const stagedNamespaceOf = ({ runId }: RunContext, { database, name }: Nam
   name: stagingCollectionName(shortRestoreId(runId), { database, name }),
 });
 
-/** A view that the target refuses must not fail the exchange of all others, so it is tried under a temporary name. */
-export async function tryViewOf(
+/**
+ * Creates it empty under a temporary name. A view that the target refuses must not fail the exchange of all others, and a time series that it
+ * refuses must not cost the old one.
+ */
+export async function tryDefinitionOf(
   context: RunContext,
   source: Side,
   from: Namespace,
   to: Namespace,
 ): Promise<StagedCopy> {
-  const [client, staged] = [context.mongo!.client(), stagedNamespaceOf(context, to)];
   const found = await readSourceCollection(source, from, context.signal);
+  const name = stagingCollectionName(shortRestoreId(context.runId), { ...to, type: found.type });
+  const [client, staged] = [context.mongo!.client(), { ...to, name }];
   await dropCollection(client, staged);
   await createCollection(client, staged, found);
   await dropCollection(client, staged);

@@ -7,11 +7,12 @@ import { someOf, textsOf } from '../../../../shared/text.ts';
 import {
   collectionPatterns,
   isCollectionChosen,
-  listChosenCollections,
   onMongoOf,
   parseFilter,
   patternsInDatabase,
   type Side,
+  chooseCollections,
+  hasDocument,
 } from '../../../backup/between.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
@@ -24,8 +25,7 @@ import {
 import { collectionExpiryOf } from '../../../servers/mongo/collections/expiry.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
 import { SYSTEM_DATABASES } from '../../../servers/mongo/mongo-access.ts';
-import { readRawCursorDocuments } from '../../../servers/mongo/raw/raw-batches.ts';
-import { runbookOffer } from '../../../steps/make-steps.ts';
+import { runbookOffer, liveWarning } from '../../../steps/make-steps.ts';
 import { namingApplications } from '../../applications/affected-runbook.ts';
 import {
   CompareParameter,
@@ -43,6 +43,8 @@ import { namesReadBy } from '../collections/collections.ts';
 const text = textsOf<typeof en>();
 
 const READ_AT_ONCE = 8;
+/** A plan does not wait for the scan of a large collection. The run does. */
+const PROBE_MS = 500;
 
 const DatabaseName = z
   .string()
@@ -72,7 +74,7 @@ const runbook = defineRunbook({
   }),
   async plan(context, { from, collections, filter, toDatabase, timeSeries, compare }) {
     const source = await openSource(context, from, 'mongo');
-    const chosen = await chooseCollections(source, collections, toDatabase, filter);
+    const { chosen, unlisted } = await chooseOnSource(context, source, collections, toDatabase);
     if (chosen.some(({ database }) => (toDatabase ?? database) === database))
       await requireOtherServers(context, source, 'mongo');
     const databases = chosen.map(({ database }) => toDatabase ?? database);
@@ -88,17 +90,19 @@ const runbook = defineRunbook({
     const isLeft = ({ isDirect, was }: CopyEntry): boolean => isDirect && was !== null && timeSeries === 'keep';
     const entries = all.filter((entry) => !isLeft(entry));
     const left = all.filter(isLeft).map(({ to }) => namespaceOf(to));
-    if (entries.length === 0) throw appError('blocked', 'between.only-time-series', { names: someOf(left, 5) });
+    if (entries.length === 0) throw appError('blocked', 'between.only-time-series', { names: left.join(', ') });
     const data: CollectionsCopyData = {
       from,
       source: source.profile.name,
       compares: compare === 'true',
       entries,
       left,
+      ...(unlisted && { unlisted }),
       filter: filter?.trim() || null,
       toDatabase: toDatabase ?? null,
     };
     const copied = chosen.filter((_, index) => !isLeft(all[index]!));
+    const unmatched = context.isConfirmed ? [] : await unmatchedBy(context, source, data, collections);
     const { changes, documents } = await describeChanges(context, source, data, copied);
     const replaced = entries.filter(({ was }) => was !== null);
     const dropped = replaced.filter(({ isDirect }) => isDirect).map(({ to }) => namespaceOf(to));
@@ -108,7 +112,10 @@ const runbook = defineRunbook({
         there.get(into)!.has(name) || targetsOf(data).includes(`${into}.${name}`);
       const lacking = type === 'view' ? [...new Set(namesReadBy(options))].filter((name) => !isThere(name)) : [];
       return lacking.length > 0
-        ? text('warning.view', { view: `${into}.${view}`, names: someOf(lacking.map((name) => `${database}.${name}`)) })
+        ? text('warning.view', {
+            view: `${into}.${view}`,
+            names: lacking.map((name) => `${database}.${name}`).join(', '),
+          })
         : [];
     });
     const names = { source: data.source, target: context.profile.name, names: someOf(targetsOf(data), 3) };
@@ -124,8 +131,10 @@ const runbook = defineRunbook({
       changes,
       warnings: [
         ...unfed,
-        ...(dropped.length > 0 ? [text('warning.dropped', { names: someOf(dropped, 5) })] : []),
-        ...(left.length > 0 ? [text('left.series', { names: someOf(left, 5) })] : []),
+        ...(dropped.length > 0 ? [text('warning.dropped', { names: dropped.join(', ') })] : []),
+        ...(left.length > 0 ? [text('left.series', { names: left.join(', ') })] : []),
+        ...(unmatched.length > 0 ? [liveWarning(text('left.unmatched', { names: unmatched.join(', ') }))] : []),
+        ...(unlisted ? [text('left.unlisted', { reason: unlisted })] : []),
         ...(await copyWarnings(context, source, 'mongo')),
       ],
       wayBack: text(replaced.length > dropped.length ? 'wayBack' : 'wayBack.new'),
@@ -150,21 +159,32 @@ const runbook = defineRunbook({
   }),
 });
 
-async function chooseCollections(source: Side, list: string, toDatabase?: string, typedFilter?: string) {
-  const [client, patterns, filter] = [
-    source.mongo!.client(),
-    collectionPatterns(list),
-    parseFilter(typedFilter, Date.now()),
-  ];
+async function chooseOnSource({ signal }: RunbookContext, source: Side, list: string, toDatabase?: string) {
+  const patterns = collectionPatterns(list);
   patternsInDatabase(patterns, toDatabase);
-  const chosen = await onMongoOf(source, () => listChosenCollections(client, patterns));
+  const { databases, unlisted, collectionsOf } = await chooseCollections(source, patterns, signal);
+  const chosen = (await mapConcurrently(databases, READ_AT_ONCE, (name) => collectionsOf(name))).flat();
   const pattern = patterns.find((each) => !chosen.some((found) => isCollectionChosen(each, found)));
   if (pattern !== undefined || chosen.length === 0)
     throw appError('not_found', 'between.no-collection', { pattern: pattern ?? list, name: source.profile.name });
-  // The server judges the filter now, and not in the middle of the run.
-  const tried = { find: chosen[0]!.name, filter: { $and: [filter, { _id: { $in: [] } }] }, limit: 1 };
-  if (filter) await onMongoOf(source, () => readRawCursorDocuments(client, chosen[0]!.database, tried));
-  return chosen;
+  return { chosen, unlisted };
+}
+
+/**
+ * The target's collections that the run will leave, because the filter would empty them. The server judges the filter now, and not in the
+ * middle of the run. Throws if it matches nothing at all.
+ */
+async function unmatchedBy(context: RunbookContext, source: Side, data: CollectionsCopyData, collections: string) {
+  const filter = parseFilter(data.filter ?? undefined, Date.now());
+  const entries = filter ? data.entries.filter(({ type }) => type !== 'view') : [];
+  const matches = await mapConcurrently(entries, READ_AT_ONCE, ({ from }) =>
+    hasDocument(source, from, filter, PROBE_MS),
+  );
+  if (entries.length > 0 && matches.every((each) => each === false))
+    throw appError('not_found', 'between.no-documents', { collections, name: source.profile.name });
+  const idle = entries.filter(({ was }, index) => was !== null && matches[index] === false);
+  const filled = await mapConcurrently(idle, READ_AT_ONCE, ({ to }) => hasDocument(context, to, {}, PROBE_MS));
+  return idle.filter((_, index) => filled[index]).map(({ to }) => namespaceOf(to));
 }
 
 async function describeChanges(

@@ -1,9 +1,10 @@
 // The steps of a copy of collections. One that the target refuses does not stop the others: it is named, and the old one stays.
 
+import type { Document } from 'mongodb';
 import { retry } from '../../../../shared/errors/retry.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { exactNamePattern } from '../../../../shared/name-patterns.ts';
-import { someOf, textsOf } from '../../../../shared/text.ts';
+import { textsOf, type Wording } from '../../../../shared/text.ts';
 import {
   copyCollectionFrom,
   observeCutOver,
@@ -15,10 +16,11 @@ import {
   rollBackCutOver,
   shortRestoreId,
   stagedNamespaceOf,
-  tryViewOf,
+  tryDefinitionOf,
   type CopiedCollection,
   type Side,
   type StagedCopy,
+  hasDocument,
 } from '../../../backup/between.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
@@ -34,6 +36,7 @@ import { dropCollection } from '../../../servers/mongo/collections/create-and-dr
 import { isRefused } from '../../../servers/mongo/errors.ts';
 import { afterElection, isPerItemMongoError, mongoErrorReason } from '../../../servers/mongo/transient-errors.ts';
 import { withTimeOfNow } from '../../../servers/mongo/values/parse.ts';
+import { MARSAD_DATABASE } from '../../../servers/mongo/mongo-access.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import {
   checkStepOnPrimary,
@@ -65,6 +68,8 @@ export interface CollectionsCopyData extends CopyData {
   readonly entries: readonly CopyEntry[];
   /** The time series that the target has already, and keeps. */
   readonly left: readonly string[];
+  /** Why the source may have more databases that the selection matches. */
+  readonly unlisted?: Wording;
   readonly filter: string | null;
   readonly toDatabase: string | null;
 }
@@ -96,7 +101,9 @@ export function copySteps(data: CollectionsCopyData): readonly Step[] {
       const copied = data.entries.filter((entry) => context.recorded(copiedKey(entry)));
       const collections = copied.map(({ from }) => exactNamePattern(namespaceOf(from))).join();
       const otherNamespace = data.toDatabase ?? undefined;
-      return copied.length === 0 ? [] : [{ collections, filter: context.recorded(FILTER), otherNamespace }];
+      return copied.length === 0
+        ? []
+        : [{ collections, filter: context.recorded(FILTER), otherNamespace, allowsIdlePatterns: true }];
     }),
   ];
 }
@@ -112,9 +119,12 @@ const roomCheck = ({ from, entries, filter }: CollectionsCopyData): CheckStep =>
       return Number(storageSize) + Number(totalIndexSize);
     });
     const bytes = stored.reduce((sum, each) => sum + each, 0);
-    const stats = await client.db('admin').command({ dbStats: 1 }).catch(unlessRefused);
-    const freeBytes = Number(stats?.['fsTotalSize']) - Number(stats?.['fsUsedSize']);
-    if (!(freeBytes > 0)) return { ok: true, text: text('room.unknown', { bytes }) };
+    // The documented roles allow `dbStats` only on these, and a database that does not exist reports no disk.
+    let stats: Document | null = null;
+    for (const database of new Set(['admin', MARSAD_DATABASE, ...entries.map(({ to }) => to.database)]))
+      if (!stats?.['fsTotalSize']) stats = await client.db(database).command({ dbStats: 1 }).catch(unlessRefused);
+    if (!stats?.['fsTotalSize']) return { ok: true, verdict: 'unproven', text: text('room.unknown', { bytes }) };
+    const freeBytes = Number(stats['fsTotalSize']) - Number(stats['fsUsedSize']);
     return { ok: filter !== null || freeBytes > bytes, text: text('room', { bytes, freeBytes }) };
   });
 
@@ -178,7 +188,8 @@ async function copyAll(
 ) {
   using _ = collectGarbageOverBudget();
   const source = await openSource(context, data.from, 'mongo');
-  if (data.left.length > 0) await context.missing('left', text('left.series', { names: someOf(data.left, 5) }));
+  if (data.left.length > 0) await context.missing('left', text('left.series', { names: data.left.join(', ') }));
+  if (data.unlisted) await context.missing('unlisted', text('left.unlisted', { reason: data.unlisted }));
   if (data.filter !== null && context.recorded(FILTER) === undefined)
     await context.record(FILTER, withTimeOfNow(data.filter, context.clock.now()));
   const filter = parseFilter(context.recorded(FILTER), 0);
@@ -191,9 +202,14 @@ async function copyAll(
     progress.begin(where, filter ? null : sizes[index]!);
     let at: Namespace | undefined;
     try {
+      if (await wouldEmptyTarget(context, source, entry, filter)) {
+        await context.missing(where, text('left.unmatched', { names: where }));
+        return await context.record(copiedKey(entry), null);
+      }
+      if (entry.isDirect && entry.was !== null) await tryDefinitionOf(context, source, from, to);
       at = await claim(entry);
       if (entry.type === 'view' && !entry.isDirect)
-        return await context.record(copiedKey(entry), await tryViewOf(context, source, from, to));
+        return await context.record(copiedKey(entry), await tryDefinitionOf(context, source, from, to));
       const onDocuments = (documents: number, bytes: number): void => progress.add(where, bytes, documents);
       const copied = await copyCollectionFrom({ context, source, from, to: at, filter, signal, onDocuments });
       await reportFaults(context, where, copied);
@@ -216,6 +232,13 @@ async function copyAll(
   return text('copy.done', { collections: copies.length, documents });
 }
 
+/** It also finds out whether the source can be read, before the target's time series is dropped. */
+async function wouldEmptyTarget(context: StepContext, source: Side, entry: CopyEntry, filter: Document | undefined) {
+  if (entry.was === null || entry.type === 'view' || !(filter || entry.isDirect)) return false;
+  const matches = await hasDocument(source, entry.from, filter);
+  return !matches && filter !== undefined && (await hasDocument(context, entry.to));
+}
+
 async function sizeOf(source: Side, { type, from }: CopyEntry): Promise<number> {
   if (type !== 'collection') return 0;
   return (await onMongoOf(source, () => readCollectionTotals(source.mongo!.client(), from))).sizeBytes;
@@ -229,7 +252,7 @@ async function reportFaults(context: StepContext, where: string, copied: CopiedC
     await context.missing(`${where} index ${index}`, text('left.index', values));
   }
   if (searchIndexes.length > 0)
-    await context.missing(`${where} search`, text('left.search', { where, names: someOf(searchIndexes, 5) }));
+    await context.missing(`${where} search`, text('left.search', { where, names: searchIndexes.join(', ') }));
 }
 
 const placeStep = ({ source }: CollectionsCopyData, entries: readonly CopyEntry[]): ActStep => ({

@@ -3,9 +3,12 @@
 import { type Document, type MongoClient, MongoServerError } from 'mongodb';
 import { withoutIcuVersion, type CollectionMetadata } from './metadata.ts';
 import type { Namespace } from './names.ts';
-import { sendApplyOps } from '../raw/write-commands.ts';
+import { sendApplyOps, sendWrites } from '../raw/write-commands.ts';
+import { isRefused } from '../errors.ts';
+import { encodeDocument } from '../values/documents.ts';
 
 const NAMESPACE_NOT_FOUND = 26;
+const NAMESPACE_EXISTS = 48;
 
 /**
  * Creates the empty collection, view or time series with its options. It leaves out the time after which documents expire: the server would
@@ -27,18 +30,28 @@ export async function createCollection(
   const { capped: _capped, size, max, ...uncapped } = rest;
   // Only `convertToCapped` can give a clustered collection a size.
   const isConverted = size !== undefined && rest['clusteredIndex'] !== undefined;
-  await run({ create: to.name, ...(isConverted ? uncapped : rest) });
+  await run({ create: to.name, ...(isConverted ? uncapped : rest) }).catch((error: unknown) => {
+    // `dropCollection` may have left it empty.
+    if (to.name !== 'system.js' || !(error instanceof MongoServerError && error.code === NAMESPACE_EXISTS)) throw error;
+  });
   if (isConverted) await run({ convertToCapped: to.name, size });
   if (isConverted && max !== undefined) await run({ collMod: to.name, cappedMax: max });
 }
 
 /** Does nothing if there is no such collection. */
-export async function dropCollection(client: MongoClient, { database, name }: Namespace): Promise<void> {
+export async function dropCollection(client: MongoClient, at: Namespace): Promise<void> {
   try {
-    // A server refuses to drop stored functions, except as an entry of an oplog.
-    if (name === 'system.js') await sendApplyOps(client, [{ op: 'c', ns: `${database}.$cmd`, o: { drop: name } }]);
-    else await client.db(database).command({ drop: name, writeConcern: { w: 'majority' } });
+    if (at.name === 'system.js') await dropStoredFunctions(client, at);
+    else await client.db(at.database).command({ drop: at.name, writeConcern: { w: 'majority' } });
   } catch (error) {
     if (!(error instanceof MongoServerError && error.code === NAMESPACE_NOT_FOUND)) throw error;
   }
 }
+
+/** A server drops them only as an entry of an oplog. A user who may not send one deletes the functions, and the empty collection stays. */
+const dropStoredFunctions = (client: MongoClient, at: Namespace): Promise<void> =>
+  sendApplyOps(client, [{ op: 'c', ns: `${at.database}.$cmd`, o: { drop: at.name } }]).catch(async (error: unknown) => {
+    if (!isRefused(error)) throw error;
+    const { refused } = await sendWrites(client, at, 'delete', [encodeDocument({ q: {}, limit: 0 })]);
+    if (refused.length > 0) throw error;
+  });
