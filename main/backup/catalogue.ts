@@ -217,7 +217,7 @@ function openCatalogue(options: PartOptions, keys: BackupKeys) {
         // A store that cannot be written must not hide the damage.
         await store.recordVerification(setId, { verified }).catch(() => undefined);
       };
-      return options.part === '' ? set : { ...set, onDamage };
+      return { ...set, onDamage };
     },
     keys,
     expire(how) {

@@ -13,3 +13,4 @@ export { inFirstWorkingStore } from './stores/store-answers.ts';
 export { type NewestBackups, readNewestBackups } from './recovery/newest-backups.ts';
 export { type OplogBackupStatus, type SavedOplogSlice, readOplogBackupStatus } from './recovery/read-coverage.ts';
 export { copyRtoTarget, readRtoTarget, writeRtoTarget } from './recovery/rto-files.ts';
+export { findBackupDamage } from './verify/find-damage.ts';

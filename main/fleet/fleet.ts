@@ -53,7 +53,7 @@ export interface Fleet {
   /** Gives every open session the servers, stores and passwords that the files name now. */
   followFiles(): Promise<void>;
   /** Reads the stores anew, without a login to any database. Throws `not_found`. */
-  checkStores(profileId: string): Promise<FleetState>;
+  checkStores(profileId: string, options?: { readonly asksServers: boolean }): Promise<FleetState>;
   followPasswordFile(read: () => Promise<PasswordFile>): void;
   /** True if a password or key in use is neither in the keystore nor in the password file, so that a restart loses it. */
   hasTypedSecrets(profileId: string): Promise<boolean>;
@@ -356,12 +356,12 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
       for (const id of Object.keys(store.state.get().state.profiles)) await followFiles(id).catch(report);
       await rows.refresh();
     },
-    async checkStores(profileId) {
+    async checkStores(profileId, { asksServers } = { asksServers: false }) {
       await followFiles(profileId);
       const [one, { readStoreBoard }] = [profile(profileId), await import('./areas/backups/read-stores.ts')];
       const [known, own] = [await secrets.of(one), lifetime.child(`check ${profileId}`)];
       const lacksPasswords = (await missingPasswordsOf(one)).length > 0;
-      return readStoreBoard(basicsOf(one, known, own), lacksPasswords).finally(() => own.dispose());
+      return readStoreBoard(basicsOf(one, known, own), lacksPasswords, asksServers).finally(() => own.dispose());
     },
     followPasswordFile(read) {
       passwordFile = read;

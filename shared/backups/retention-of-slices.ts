@@ -49,4 +49,4 @@ export function expiredRedisSlices(
 }
 
 const isBaseOfSlices = ({ keptBy }: Pick<BackupRetentionDecision, 'keptBy'>): boolean =>
-  keptBy.some((reason) => ['needed', 'awaited', 'reading'].includes(reason));
+  keptBy.some((reason) => ['needed', 'awaited', 'reading', 'unreplaced'].includes(reason));

@@ -157,6 +157,16 @@ test('sets of other profiles in the same folder are left alone', () => {
   });
 });
 
+test('damaged sets stay while the store has no sound one', () => {
+  assert.deepEqual(
+    gone(
+      { count: 1 },
+      [1, 2].map((daysAgo) => ({ daysAgo, verified: false })),
+    ),
+    [],
+  );
+});
+
 test('whatever the rule and the sets: the newest sound one, the last verified and the last proven one stay', () => {
   const part = fc.option(fc.integer({ min: 1, max: 9 }), { nil: undefined });
   const rules = fc.record({ days: part, count: part, daily: part, weekly: part, monthly: part, yearly: part });

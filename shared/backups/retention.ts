@@ -27,6 +27,7 @@ export type RetentionReason = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' 
  * `consistent`: the newest of the store that is of one point in time. `held`: a set of the same side shrank, and nobody has accepted that.
  * `accepted`: it carries the acceptance without which later sets would count as shrunk again. `presumed`: it is not known to be this
  * deployment's. `awaited`: another store has yet to get it. `reading`: a restore, drill or revert is reading it.
+ * `unreplaced`: it is damaged, and the store has no sound set of its database.
  */
 export type RetentionGuard = (typeof GUARDS)[number];
 
@@ -41,6 +42,7 @@ const GUARDS = [
   'presumed',
   'awaited',
   'reading',
+  'unreplaced',
 ] as const;
 
 export interface BackupRetentionDecision {
@@ -290,10 +292,8 @@ function keepersOf(held: readonly Held[], rule: RetentionPolicy, known: Known): 
       fromEach((series) => newestOfEach(series, PERIODS[period]).slice(0, rule[period] ?? 0)),
     );
 
-  keep(
-    'newest',
-    fromEach((series) => [series[0], series.find(isWhole)]),
-  );
+  const lastOf = (database: DatabaseKind) => takenOf(database)[0] ?? sound.find(({ set }) => set[database] !== null);
+  keep('newest', [...fromEach((series) => [series[0], series.find(isWhole)]), ...databases.map(lastOf)]);
   keep(
     'verified',
     fromEach((series) => [[...series.filter(isWhole), ...series].find(({ copy }) => copy.verified?.ok)]),
@@ -315,6 +315,13 @@ function keepersOf(held: readonly Held[], rule: RetentionPolicy, known: Known): 
   keep(
     'held',
     held.filter(({ set }) => holds.some(({ side: database }) => set[database] !== null)),
+  );
+  // The undamaged files of a set may be all that is left of the data.
+  const isUnreplaced = ({ set }: Held): boolean =>
+    sound.length === 0 || databases.some((database) => set[database] !== null && !lastOf(database));
+  keep(
+    'unreplaced',
+    held.filter((each) => isKnownOwn(each.set) && kept.get(each.set.id)?.length === 0 && isUnreplaced(each)),
   );
   const going = held.filter(({ set }) => kept.get(set.id)?.length === 0);
   keep('accepted', neededAcceptances(going, known));

@@ -252,6 +252,8 @@ export interface BackupStoreState {
   readonly trouble: Wording | null;
   /** Set if the trouble is with the whole store. `unrecognised`: its folder is not the one that this machine knows. */
   readonly failure?: 'unreadable' | 'unrecognised';
+  /** The id of the newest backup that is not listed because its manifest is damaged or gone. */
+  readonly lastDamagedManifest?: string;
   /** It cannot be read because no keys for it are known. */
   readonly lacksKeys?: true;
   /** The number of backups that wait for it in other stores, and that its retention would keep. Absent: none. */

@@ -15,6 +15,7 @@ import { VALIDATED_FILES } from '../take/resumable-part.ts';
 import type { ActStep, CheckStep, StepContext, VerifyStep } from './job.ts';
 import { failedCheckFromErrorKey, failedCheckResult, check, checkStep, journalledAct } from '../../steps/make-steps.ts';
 import type { BackupWords, TakeWords, UnpackWords } from './word-keys.ts';
+import { findBackupDamage } from '../verify/find-damage.ts';
 
 const text = textsOf<BackupWords & TakeWords & UnpackWords>();
 
@@ -25,7 +26,7 @@ export const backupCompleteCheck = ({
   readonly set: string;
   readonly fetchFrom?: string | null;
 }): CheckStep =>
-  check('set', async ({ backups }) => {
+  check('set', async ({ backups, clock, signal }) => {
     const store = fetchFrom ? await backups.find(fetchFrom) : await backups.holderOf(set);
     const manifest = await backups.manifestOf(set, store.id);
     const { verified } = await store.verification(set);
@@ -34,8 +35,8 @@ export const backupCompleteCheck = ({
         faults: verified.faults.length,
         file: verified.faults[0]?.file,
       });
-    const incompleteness = await store.incompleteness(set);
-    if (incompleteness !== null) return failedCheckResult(incompleteness);
+    const damage = await findBackupDamage(store, set, { clock, signal, reads: 'none' });
+    if (damage !== null) return failedCheckResult(damage);
     return { ok: true, text: text('set.ok', { files: manifest.files.length, bytes: backupSizeBytes(manifest) }) };
   });
 

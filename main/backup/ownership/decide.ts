@@ -23,6 +23,8 @@ export interface OwnershipEvidence {
   readonly profileId: string;
   /** Absent while this machine has never met the servers. */
   readonly known: KnownDeployment | undefined;
+  /** True if the connection has new addresses, and the servers behind them have yet to answer. */
+  readonly isUnconfirmed?: boolean;
   /** The full backups in all stores, newest first. */
   readonly sets: readonly ListedBackup[];
   /** By the id of the deployment that made them. */
@@ -50,15 +52,16 @@ export function decideOwnership(evidence: OwnershipEvidence): Ownership {
   const denied = claims.get(ownId ?? '') ?? {};
   const isDenied = (owner: string): boolean =>
     [owner, ...(byOwner.get(owner) ?? []).map(({ id }) => id)].some((key) => denied[key]?.isOwn === false);
-  const former = new Set(
-    known ? family.formerOf(known.identity).filter((owner) => !own.has(owner) && !isDenied(owner)) : [],
-  );
+  const before = known ? family.formerOf(known.identity).filter((owner) => !isDenied(owner)) : [];
+  const former = new Set(known && withoutDetours(known, before, byOwner).filter((owner) => !own.has(owner)));
 
   // Each of the other deployments is listed under its latest id, together with the backups that it has inherited.
   const foreign = [...byOwner.keys()].filter((owner) => !own.has(owner) && !former.has(owner));
   const heads = new Map<string, string>();
   for (const head of foreign)
-    if (!heads.has(head)) for (const owner of family.lineOf(head)) if (!heads.has(owner)) heads.set(owner, head);
+    if (!heads.has(head))
+      for (const owner of family.lineOf(head))
+        if (!heads.has(owner) && !own.has(owner) && !before.includes(owner)) heads.set(owner, head);
   const headOf = (owner: string): string => heads.get(owner) ?? owner;
   const headsNamed = (name: string): readonly string[] => [
     ...new Set(foreign.filter((owner) => byOwner.get(owner)!.some((set) => set.profileId === name)).map(headOf)),
@@ -73,7 +76,7 @@ export function decideOwnership(evidence: OwnershipEvidence): Ownership {
   );
 
   function ownershipOf(owner: string, name: string): BackupOwnership {
-    if (own.has(owner)) return 'own';
+    if (own.has(owner)) return evidence.isUnconfirmed ? 'presumed' : 'own';
     if (name !== profileId) return 'other';
     if (former.has(owner)) return 'presumed';
     if (isOther(headOf(owner)) || !byOwner.has(owner)) return 'other';
@@ -212,6 +215,28 @@ function familyIn(byOwner: ReadonlyMap<string, readonly ListedBackup[]>, claims:
   }
 
   return { claimedBy, formerOf, lineOf };
+}
+
+/**
+ * A connection that is pointed elsewhere and back does not descend from the servers in between. Their ids show that. Where servers have no
+ * lasting id, the addresses only raise the doubt, and no predecessor is presumed. `before`: newest first.
+ */
+function withoutDetours(
+  { identity, left, addresses }: KnownDeployment,
+  before: readonly string[],
+  byOwner: ReadonlyMap<string, readonly ListedBackup[]>,
+): readonly string[] {
+  const matchesOf = (owner: string) =>
+    (byOwner.get(owner) ?? []).flatMap((set) =>
+      DATABASE_KINDS.flatMap((database) => matchServers(identity.servers, serversOf(set), database) ?? []),
+    );
+  const isOtherData = (owner: string): boolean => matchesOf(owner).includes('other-data');
+  const sameAt = before.findIndex(
+    (owner) => !isOtherData(owner) && matchesOf(owner).some((match) => match.startsWith('same')),
+  );
+  const line = before.filter((owner, index) => index >= sameAt || !isOtherData(owner));
+  const returnedAt = line.indexOf(left?.[addresses] ?? '');
+  return returnedAt > 0 && line.slice(0, returnedAt).some((owner) => byOwner.has(owner)) ? [] : line;
 }
 
 /** True if that backup was taken of other servers while this deployment existed. */

@@ -12,7 +12,13 @@ import type { MongoAccess } from '../../servers/mongo/mongo-access.ts';
 import type { RedisAccess } from '../../servers/redis/redis-access.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
 import { decideOwnership, type Claims, type ListedBackup, type Ownership } from './decide.ts';
-import { deploymentAfterReading, joinDeploymentInStores, shortHash, type ServersReading } from './identity.ts';
+import {
+  deploymentAfterReading,
+  joinDeploymentInStores,
+  shortHash,
+  type ServersReading,
+  type KnownDeployment,
+} from './identity.ts';
 import type { DatabaseReading } from './read-servers.ts';
 import {
   backupsWrittenHere,
@@ -44,9 +50,9 @@ export interface DeploymentOptions {
   readonly clock: Clock;
   /** A hash of it tells when the connection was pointed elsewhere. */
   readonly addresses?: readonly string[] | undefined;
-  /** `isFirst`: this machine has never met the servers, so it is worth connecting only for this. */
+  /** `mayConnect`: it is worth connecting only for this, as when this machine has never met the servers at these addresses. */
   readonly withServers?:
-    | (<Result>(read: (servers: DeploymentServers) => Promise<Result>, isFirst: boolean) => Promise<Result>)
+    | (<Result>(read: (servers: DeploymentServers) => Promise<Result>, mayConnect: boolean) => Promise<Result>)
     | undefined;
   readonly report?: ((error: unknown) => void) | undefined;
 }
@@ -62,6 +68,8 @@ export interface BackupDeployment {
   identify(): Promise<DeploymentIdentity>;
   /** What a new slice or file records. It waits for the servers only the first time. */
   recentIdentity(): Promise<DeploymentIdentity>;
+  /** Connects if need be. Other servers may have taken the place of the known ones, at the same addresses. */
+  askServers(): Promise<void>;
   decide(listing: StoresListing): Promise<Ownership>;
   /** The last decision, unless it is old. */
   recentDecision(): Promise<Ownership>;
@@ -118,9 +126,13 @@ export function createBackupDeployment(
       known: deploymentAfterReading(memory.known, reading, from, context),
     });
   };
-  const NO_ANSWER: ServersReading = { servers: {}, empty: [] };
+  const NO_ANSWER: ServersReading = { servers: {}, empty: [], silent: databases };
+  const isUnconfirmed = (known: KnownDeployment | undefined): boolean =>
+    known !== undefined &&
+    known.addresses !== addresses &&
+    databases.some((database) => known.identity.servers[database]);
 
-  async function meetServers(sets: readonly ListedBackup[] = []): Promise<void> {
+  async function meetServers(sets: readonly ListedBackup[] = [], mayConnect = false): Promise<void> {
     if (!withServers) return;
     const older = sets.filter(({ deployment }) => !deployment);
     const { known } = await recall();
@@ -134,7 +146,10 @@ export function createBackupDeployment(
       ]);
     const isFirst =
       known?.machine !== (await viewpoint).machine || databases.some((database) => !known.identity.servers[database]);
-    const [mongo, redis] = await withServers(read, isFirst).catch(() => [null, null]);
+    const [mongo, redis] = await withServers(read, mayConnect || isFirst || isUnconfirmed(known)).catch(() => [
+      null,
+      null,
+    ]);
     if (!mongo && !redis) return;
     const found: Record<DatabaseKind, DatabaseReading | null | undefined> = { mongo, redis };
     for (const set of older) {
@@ -142,18 +157,17 @@ export function createBackupDeployment(
       if (held.length > 0 && held.every((database) => found[database]?.hasTaken(set))) ofTheseServers.add(set.id);
     }
     const servers = { ...(mongo && { mongo: mongo.ids }), ...(redis && { redis: redis.ids }) };
-    await remember(
-      await withReading({ servers, empty: DATABASE_KINDS.filter((database) => found[database]?.isEmpty) }),
-    );
+    const empty = databases.filter((database) => found[database]?.isEmpty);
+    await remember(await withReading({ servers, empty, silent: databases.filter((database) => !found[database]) }));
   }
 
   /** A listing waits for the servers only when it holds something new. Otherwise their answer counts for the next one. */
   async function meetServersIfInDoubt({ sets }: StoresListing): Promise<void> {
     const [{ known }, { machine }] = await Promise.all([recall(), viewpoint]);
     const isMoved = known?.machine !== machine || known.addresses !== addresses;
-    const about = sets.find(({ deployment }) => isMoved || deployment?.id !== known.identity.id)?.id;
-    if (about === undefined) return;
-    if (asked?.about !== about) asked = { atMs: clock.now(), about, done: meetServers(sets) };
+    const about = sets.find(({ deployment }) => isMoved || deployment?.id !== known.identity.id)?.id ?? '';
+    if (asked?.about !== about)
+      asked = { atMs: clock.now(), about, done: about === '' ? Promise.resolve() : meetServers(sets) };
     else if (!isRecent(asked, EVIDENCE_LASTS_MS)) {
       asked = { ...asked, atMs: clock.now() };
       meetServers(sets).catch(report);
@@ -239,7 +253,11 @@ export function createBackupDeployment(
       memory = await remember((before) => withClaims(unanswered(before), written, true));
       claims = await readClaims(listing, memory);
     }
-    return { memory, ownership: decideOwnership({ profileId: profile.id, known: memory.known, sets, claims }) };
+    const { known } = memory;
+    return {
+      memory,
+      ownership: decideOwnership({ profileId: profile.id, known, isUnconfirmed: isUnconfirmed(known), sets, claims }),
+    };
   }
 
   function decide(listing: StoresListing | Promise<StoresListing>): Promise<Ownership> {
@@ -302,10 +320,22 @@ export function createBackupDeployment(
       await publish(listing, memory);
       return memory.known!.identity;
     },
+    async askServers() {
+      if ((await recall()).known?.addresses === addresses) await meetServers([], true); // otherwise the listing asks them
+    },
     decide,
     async claim(keys, isOwn) {
       const { listing } = await identify();
-      const memory = await remember((before) => withClaims(before, keys, isOwn));
+      const memory = await remember((before) => {
+        const known = before.known!;
+        const others = keys.filter((key) => key !== known.identity.id);
+        // An answer about the deployment's own backups stands in for the servers at the new addresses.
+        return withClaims(
+          others.length < keys.length ? { ...before, known: { ...known, addresses } } : before,
+          others,
+          isOwn,
+        );
+      });
       decided = undefined;
       return publish(listing, memory);
     },

@@ -25,6 +25,8 @@ export interface ServersReading {
   readonly servers: DeploymentServerIds;
   /** The databases that hold no data. */
   readonly empty: readonly DatabaseKind[];
+  /** The databases of the connection that did not answer. */
+  readonly silent: readonly DatabaseKind[];
 }
 
 /** Where a reading was taken from. */
@@ -39,6 +41,8 @@ export interface KnownDeployment extends Viewpoint {
   readonly identity: DeploymentIdentity;
   /** The databases that held no data when Marsad first met them. */
   readonly wasEmpty: readonly DatabaseKind[];
+  /** The id of the last predecessor at each of the connection's addresses so far. */
+  readonly left?: Readonly<Record<string, string>> | undefined;
 }
 
 /** `same-data`: the same servers after a restart, or a copy of their disks. `unknown`: a Redis outside a cluster has no lasting id. */
@@ -74,7 +78,7 @@ export const areOtherServers = (a: DeploymentServerIds, b: DeploymentServerIds):
 /** The deployment after a reading. `randomId` names one whose servers tell no id. */
 export function deploymentAfterReading(
   known: KnownDeployment | undefined,
-  { servers, empty }: ServersReading,
+  { servers, empty, silent }: ServersReading,
   viewpoint: Viewpoint,
   { nowMs, randomId }: { readonly nowMs: number; readonly randomId: string },
 ): KnownDeployment {
@@ -82,7 +86,10 @@ export function deploymentAfterReading(
     const { identity, wasEmpty } = known;
     const isFirst = (database: DatabaseKind): boolean => identity.servers[database] === undefined;
     return {
-      ...(hasServerIds(servers) ? viewpoint : known),
+      ...known,
+      ...(hasServerIds(servers) && viewpoint),
+      // A database that is silent at a new address may be another one.
+      ...(!silent.every(isFirst) && { addresses: known.addresses }),
       identity: { ...identity, servers: { ...identity.servers, ...servers } },
       wasEmpty: [...new Set([...wasEmpty, ...empty.filter(isFirst)])],
     };
@@ -91,7 +98,8 @@ export function deploymentAfterReading(
   const processes = DATABASE_KINDS.flatMap((database) => servers[database]?.processes.slice(0, 1) ?? []);
   const id = processes.length > 0 ? shortHash(processes.join()) : randomId;
   const identity = { id, sinceMs: nowMs, after: predecessorsAfter(id, known?.identity), servers };
-  return { ...viewpoint, identity, wasEmpty: empty };
+  const left = known && { ...known.left, [known.addresses]: known.identity.id };
+  return { ...viewpoint, identity, wasEmpty: empty, ...(left && { left }) };
 }
 
 const hasServerIds = (servers: DeploymentServerIds): boolean => DATABASE_KINDS.some((database) => servers[database]);

@@ -30,6 +30,7 @@ const MemorySchema: z.ZodType<DeploymentMemory> = z.object({
     .object({
       identity: DeploymentIdentitySchema,
       wasEmpty: z.array(z.enum(DATABASE_KINDS)),
+      left: z.record(z.string(), DeploymentId).optional(),
       addresses: z.string(),
       machine: z.string(),
     })

@@ -19,7 +19,7 @@ export interface OpenedBackup {
   readonly seal: BackupDataKey | null;
   /** Awaited before bytes of a file are returned, to limit the speed. */
   readonly pace?: (bytes: number) => Promise<void>;
-  /** Of a slice: notes in its store that a reader has found it damaged. It never rejects. */
+  /** Notes in its store that a reader has found it damaged. It never rejects. */
   readonly onDamage?: (faults: readonly BackupFileFault[]) => Promise<void>;
 }
 

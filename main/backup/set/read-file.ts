@@ -34,8 +34,10 @@ function fileAt({ manifest: { files } }: OpenedBackup, path: string): ManifestFi
 
 /** The plain bytes of the set's file at `path`; of a file in chunks, from `firstChunk` on. Throws `damaged` and names the damaged chunk. */
 export async function* readBackupFile(set: OpenedBackup, path: string, firstChunk = 0): AsyncGenerator<Buffer> {
+  const file = fileAt(set, path);
+  if (!file) throw damaged('damage.manifest-has-no-hash-for', { path });
   try {
-    yield* readPlainBytes(set, path, firstChunk);
+    yield* readPlainBytes(set, file, firstChunk);
   } catch (error) {
     if (error instanceof AppError && ['damaged', 'not_found'].includes(error.code) && !isBucketFailure(error))
       await set.onDamage?.([{ file: path, reason: error.message }]);
@@ -43,9 +45,8 @@ export async function* readBackupFile(set: OpenedBackup, path: string, firstChun
   }
 }
 
-async function* readPlainBytes(set: OpenedBackup, path: string, firstChunk: number): AsyncGenerator<Buffer> {
-  const file = fileAt(set, path);
-  if (!file) throw damaged('damage.manifest-has-no-hash-for', { path });
+async function* readPlainBytes(set: OpenedBackup, file: ManifestFileEntry, firstChunk: number): AsyncGenerator<Buffer> {
+  const { path } = file;
   if (file.chunks === undefined) {
     for await (const part of readV1BackupFile(set.files, file)) {
       await set.pace?.(part.length);

@@ -77,7 +77,7 @@ export interface StoredBackups extends Omit<BackupSetStore, keyof BackupStoreTra
   hasDamageNote(setId: string): boolean;
 }
 
-type Listed = StoredBackup | { readonly trouble: Wording } | null;
+type Listed = StoredBackup | { readonly trouble: Wording; readonly isDamage: boolean } | null;
 
 interface Listing {
   readonly atMs: number;
@@ -153,7 +153,10 @@ export function createStoredBackups(options: StoredBackupsOptions): StoredBackup
   }
 
   async function list(name: string, versionOf: VersionOf): Promise<Listed> {
-    const troubled = (trouble: Wording): Listed => ({ trouble: errorPart('backup.trouble-with', { name, trouble }) });
+    const troubled = (trouble: Wording, isDamage = true): Listed => ({
+      trouble: errorPart('backup.trouble-with', { name, trouble }),
+      isDamage,
+    });
     const cached = async <Value>(file: string, read: () => Promise<Value | null>): Promise<Value | null> => {
       const version = await versionOf(file);
       return version === undefined ? null : cache.get(file, version, read);
@@ -168,9 +171,9 @@ export function createStoredBackups(options: StoredBackupsOptions): StoredBackup
       }
       return (await isFinished?.(name)) ? troubled(errorPart('damage.file-missing', { file: MANIFEST_FILE })) : null;
     } catch (error) {
-      if (error instanceof AppError && isS3ObjectArchived(error)) return troubled(errorWordingWithHint(error));
+      if (error instanceof AppError && isS3ObjectArchived(error)) return troubled(errorWordingWithHint(error), false);
       if (isBucketFailure(error)) throw error;
-      return troubled(readFailureReason(error));
+      return troubled(readFailureReason(error), !(error instanceof AppError && error.code === 'unsupported'));
     }
   }
 
@@ -203,6 +206,7 @@ export function createStoredBackups(options: StoredBackupsOptions): StoredBackup
     return {
       sets,
       troubles: found.flatMap((each) => (each !== null && 'trouble' in each ? [each.trouble] : [])),
+      damagedManifests: names.filter((_, index) => found[index] && 'isDamage' in found[index] && found[index].isDamage),
       unfinished: objects.isRemote
         ? unfinished.filter(({ setId }) => !complete.has(setId) && isPresent(setId))
         : unfinished,

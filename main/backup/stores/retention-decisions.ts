@@ -47,6 +47,13 @@ export interface StoreRetentionDecision {
   readonly unfinished: readonly { readonly name: string; readonly lastWriteMs: number }[];
 }
 
+/** A copy that a run has found damaged, or could not read. Neither takes the place of another, and an unread one stays. */
+export interface DistrustedCopy {
+  readonly store: string;
+  readonly set: string;
+  readonly is: 'damaged' | 'unread';
+}
+
 type RetentionContext = Omit<RecoveryContext, 'signal'>;
 
 /** Backups must not go early because one clock is ahead. Servers that are down do not keep a store from being pruned. */
@@ -66,6 +73,7 @@ export async function readRetentionDecisions(
   context: RetentionContext,
   storeIds: readonly string[],
   unfinishedDays: number,
+  distrusted: readonly DistrustedCopy[] = [],
 ): Promise<readonly StoreRetentionDecision[]> {
   const { backups, profile } = context;
   backups.expire({ rereadsFiles: true });
@@ -81,14 +89,23 @@ export async function readRetentionDecisions(
     failure ? [] : readBackupsInUse((await backups.find(id)).objects, nowMs),
   );
   const readIds = (await Promise.all(inUse)).flat();
+  const failed = { atMs: nowMs, ok: false, by: 'marsad', faults: [] };
+  const sets = Object.values(listed.sets).map((set) => ({
+    ...set,
+    copies: set.copies.map((copy) =>
+      distrusted.some((each) => each.set === set.id && each.store === copy.store)
+        ? { ...copy, verified: failed }
+        : copy,
+    ),
+  }));
   const all = evaluateRetention(
     profile,
-    Object.values(listed.sets),
+    sets,
     slices,
     nowMs,
     await readRedisSlices(stream, profile.id),
     Object.fromEntries((await Promise.all(stores.map(roomOf))).flat()),
-    readIds,
+    [...readIds, ...distrusted.flatMap(({ set, is }) => (is === 'unread' ? set : []))],
   );
   const decisions = stores.map(async (store): Promise<StoreRetentionDecision[]> => {
     const own = all.find((each) => each.store === store.id);

@@ -23,6 +23,8 @@ export interface BackupStoreListing {
   readonly freeBytes: number | null;
   /** About single sets, for example a damaged manifest. */
   readonly troubles: readonly Wording[];
+  /** The ids of the sets that are not listed because their manifest is damaged or gone. */
+  readonly damagedManifests: readonly string[];
   /** Incomplete sets that nobody on this machine is writing, by name. */
   readonly unfinished: readonly UnfinishedBackup[];
 }

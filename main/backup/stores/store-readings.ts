@@ -30,9 +30,15 @@ export interface StoreReading {
 export async function readStore(store: BackupSetStore, list: BackupSetStore['read']): Promise<StoreReading> {
   const base = { id: store.id, kind: store.kind, place: store.place } as const;
   try {
-    const { sets, troubles, freeBytes, unfinished } = await list();
+    const { sets, troubles, damagedManifests, freeBytes, unfinished } = await list();
+    const lastDamagedManifest = damagedManifests.toSorted().at(-1);
     const trouble = troubles.length > 0 ? joinWordings(troubles) : null;
-    return { store, state: { ...base, freeBytes, trouble }, sets, unfinished };
+    return {
+      store,
+      state: { ...base, freeBytes, trouble, ...(lastDamagedManifest && { lastDamagedManifest }) },
+      sets,
+      unfinished,
+    };
   } catch (error) {
     const trouble = errorWording(toBackupStoreError(error, store.place));
     const failure = isError(error, 'backup.store-not-recognised') ? 'unrecognised' : 'unreadable';

@@ -29,7 +29,7 @@ export function backupsHandlers(engine: BackupsServices): Handlers<typeof backup
   return {
     ...keyHandlers(engine),
     async 'backups.check'({ profileId }) {
-      const { backups, problems } = await fleet.checkStores(profileId);
+      const { backups, problems } = await fleet.checkStores(profileId, { asksServers: true });
       return { stores: backups?.stores ?? [], problems: Object.values(problems) };
     },
     'backups.coverage': async ({ profileId }) => {

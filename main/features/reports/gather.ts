@@ -11,6 +11,7 @@ import type { HistoryFile } from '../recorder/history-file.ts';
 import { toTrendPoints, predictLimitReachedMs, type TrendPoint } from '../recorder/outlook.ts';
 import { readHistoryEvents, readHistorySeries } from '../recorder/read-history.ts';
 import type { FleetEventKind } from '../../../shared/texts/texts.ts';
+import { isKnownOwn } from '../../../shared/backups/stores/own-sets.ts';
 
 export interface Outage {
   readonly fromMs: number;
@@ -47,6 +48,8 @@ export interface ReportData {
   /** Null where the connection has no store. */
   readonly backups: {
     readonly taken: number;
+    /** The number of those that only seem to be this deployment's. The other fields leave them out. */
+    readonly presumed: number;
     readonly newest: BackupSet | null;
     readonly proven: BackupSet | null;
   } | null;
@@ -89,6 +92,7 @@ const CHANGES: readonly FleetEventKind[] = ['redis.failover', 'mongo.election'];
 
 export function gatherReport(sources: ReportSources, fromMs: number, toMs: number): ReportData {
   const { nowMs, file, profileId, connection, areas, slowQueries, sets } = sources;
+  const own = sets?.filter(isKnownOwn) ?? [];
   const events = [...file.events(profileId, fromMs, toMs, MAX_EVENTS)].reverse();
   const { gaps, sinceMs } = readHistoryEvents(file, profileId, fromMs, toMs, nowMs);
   // An outage may have begun before.
@@ -102,7 +106,7 @@ export function gatherReport(sources: ReportSources, fromMs: number, toMs: numbe
       ? toMs - fromMs
       : Math.max(0, sinceMs - fromMs) + gaps.reduce((sum, gap) => sum + gap.toMs - gap.fromMs, 0);
   const watchedMs = Math.max(0, toMs - fromMs - unwatchedMs);
-  const taken = (sets ?? []).filter(({ finishedMs }) => finishedMs >= fromMs && finishedMs < toMs);
+  const taken = own.filter(({ finishedMs }) => finishedMs >= fromMs && finishedMs < toMs);
   const newest = (some: readonly BackupSet[]): BackupSet | null =>
     some.reduce<BackupSet | null>(
       (best, set) => (best === null || set.finishedMs > best.finishedMs ? set : best),
@@ -130,7 +134,12 @@ export function gatherReport(sources: ReportSources, fromMs: number, toMs: numbe
     backups:
       sets === null
         ? null
-        : { taken: taken.length, newest: newest(sets), proven: newest(sets.filter(({ proven }) => proven !== null)) },
+        : {
+            taken: taken.length,
+            presumed: sets.length - own.length,
+            newest: newest(own),
+            proven: newest(own.filter(({ proven }) => proven !== null)),
+          },
   };
 }
 

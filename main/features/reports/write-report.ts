@@ -95,6 +95,7 @@ export function renderReportMarkdown(data: ReportData, language: Language): stri
           backups.proven?.proven
             ? t('backups.proven', { at: moment(backups.proven.finishedMs), tookMs: backups.proven.proven.tookMs })
             : t('backups.unproven'),
+          ...(backups.presumed > 0 ? [t('backups.presumed', { presumed: backups.presumed })] : []),
         ]),
   ]);
 }

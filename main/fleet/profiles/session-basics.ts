@@ -28,12 +28,12 @@ export function commonSessionOptionsFactory(
     workOf = () => NO_RUN_TOPOLOGY_CHANGES,
   } = options;
 
-  /** A command that only reads the stores has no connections. On a new machine it opens some once, to learn whose the backups are. */
+  /** A command that only reads the stores has no connections. It opens some briefly when it must learn whose the backups are. */
   const serversOf =
     (one: Profile, known: Secrets, own: Lifetime, accesses?: DatabaseAccesses): DeploymentOptions['withServers'] =>
-    async (read, isFirst) => {
+    async (read, mayConnect) => {
       const lacksAny = (one.redis && !accesses?.redis) || (one.mongo && !accesses?.mongo);
-      if (!isFirst || !lacksAny) return read(accesses ?? { mongo: null, redis: null });
+      if (!mayConnect || !lacksAny) return read(accesses ?? { mongo: null, redis: null });
       const brief = own.child('identity');
       try {
         return await read((await loadDatabaseDrivers(factories, one, true))(known, brief, clock));

@@ -44,3 +44,12 @@ test('a backup that is dated days ahead, or lacks collections, is not fresh', ()
     'empty',
   );
 });
+
+test('an older backup does not make up for the damaged newest one of a database', () => {
+  const [good, bad, unverified] = [true, false, null].map((ok) => [copy('disk', ok)]);
+  assert.equal(statesOf([taken(1, bad), taken(2, good)])[0], 'damaged');
+  assert.equal(statesOf([taken(1, good), taken(2, bad)])[0], 'fresh');
+  assert.equal(statesOf([taken(1, unverified), taken(2, good)])[0], 'fresh');
+  assert.equal(statesOf([taken(1, unverified), taken(2, bad), taken(3, good)])[0], 'damaged');
+  assert.equal(statesOf([taken(1, good, { mongo: null }), taken(2, bad), taken(3, good)])[0], 'damaged');
+});

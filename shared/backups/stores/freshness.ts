@@ -8,9 +8,9 @@ import {
   hasCompleteMongoData,
   sortBackupsNewestFirst,
 } from '../../model/backup.ts';
-import type { DatabaseKind } from '../marks.ts';
+import { DATABASE_KINDS, type DatabaseKind } from '../marks.ts';
 import { restorableFacts } from '../restorable.ts';
-import { isOwnerInDoubt } from './own-sets.ts';
+import { isKnownOwn, isOwnerInDoubt } from './own-sets.ts';
 import { backupsLostTo } from './holes.ts';
 
 /** What an enabled schedule puts into a store. */
@@ -40,7 +40,7 @@ export function checkStoreFreshness(
   const usable = sortBackupsNewestFirst(
     sets.filter((set) => hasCompleteMongoData(set) && set.finishedMs < nowMs + MAX_BACKUP_AGE_MS),
   );
-  return Object.values(stores).map(({ id, place, failure, awaits }) => {
+  return Object.values(stores).map(({ id, place, failure, awaits, lastDamagedManifest }) => {
     const own = scheduled.filter(({ store }) => store === id);
     const lost = backupsLostTo(id, sets);
     const store = {
@@ -52,6 +52,10 @@ export function checkStoreFreshness(
     };
     if (failure) return { ...store, state: 'unreadable', set: null, finishedMs: null };
     const held = usable.filter(({ copies }) => copies.some((copy) => copy.store === id));
+    const newest = newestCheckedCopies(id, held);
+    // An id begins with its time. An older backup does not make up for a newer one that is damaged: the writes between them are lost.
+    if (lastDamagedManifest !== undefined && newest[0] !== undefined && lastDamagedManifest > newest[0].id)
+      return { ...store, state: 'damaged', set: lastDamagedManifest, finishedMs: null };
     const judge = (candidates: readonly BackupSet[], dueMs: number | null): Verdict => {
       const sinceMs = Math.min(nowMs - MAX_BACKUP_AGE_MS, dueMs ?? nowMs);
       const verdict = verdictOf(
@@ -75,11 +79,28 @@ export function checkStoreFreshness(
             ),
           ),
     );
-    const [{ state, set } = judge(held, nowMs)] = verdicts.sort(
+    const damaged = newest.flatMap((set): Verdict[] =>
+      stateOfCopy(set, id) === 'damaged' && set.finishedMs >= nowMs - MAX_BACKUP_AGE_MS
+        ? [{ state: 'damaged', set }]
+        : [],
+    );
+    const [{ state, set } = judge(held, nowMs)] = [...verdicts, ...damaged].sort(
       (a, b) => STORE_STATES.indexOf(a.state) - STORE_STATES.indexOf(b.state),
     );
     return { ...store, state, set: set?.id ?? null, finishedMs: set?.finishedMs ?? null };
   });
+}
+
+/** Of each database, the newest own backup that the store holds. One that has yet to be verified does not count. Newest first. */
+export function newestCheckedCopies(storeId: string, sets: readonly BackupSet[]): readonly BackupSet[] {
+  const checked = sortBackupsNewestFirst(sets).filter(
+    (set) =>
+      isKnownOwn(set) &&
+      set.copies.some(({ store }) => store === storeId) &&
+      stateOfCopy(set, storeId) !== 'unverified',
+  );
+  const newest = DATABASE_KINDS.map((database) => checked.find((set) => set[database] !== null));
+  return checked.filter((set) => newest.includes(set));
 }
 
 interface Verdict {
@@ -89,7 +110,7 @@ interface Verdict {
 
 function verdictOf(storeId: string, held: readonly BackupSet[], sinceMs: number): Verdict {
   const recent = held.filter(({ finishedMs }) => finishedMs >= sinceMs);
-  const set = recent.find((each) => stateOfCopy(each, storeId) === 'fresh') ?? recent[0];
+  const set = recent.find((each) => stateOfCopy(each, storeId) !== 'unverified') ?? recent[0];
   if (set !== undefined) return { state: stateOfCopy(set, storeId), set };
   return { state: held.length > 0 ? 'stale' : 'empty', set: held[0] };
 }

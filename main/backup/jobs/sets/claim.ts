@@ -35,10 +35,11 @@ export const claimBackupsJob = defineJob({
     const all = await backups.list();
     const named = all.find(({ id }) => id === setId);
     if (named === undefined) throw appError('not_found', 'backup.no-backup-set', { setId });
-    if (named.deployment?.id === ownId)
-      throw appError('bad_request', 'backup.owner-known', { set: setId }, { details: { field: 'set' } });
     const isOwn = owner === 'this';
-    const sets = all.filter((set) => set.owner === named.owner && set.deployment?.id !== ownId);
+    const isSettled = (set: BackupSet): boolean => set.deployment?.id === ownId && (set.ownership === 'own' || !isOwn);
+    if (isSettled(named))
+      throw appError('bad_request', 'backup.owner-known', { set: setId }, { details: { field: 'set' } });
+    const sets = all.filter((set) => set.owner === named.owner && !isSettled(set));
     const servers = [...new Set(sets.flatMap(({ sources = [] }) => sources))];
     const period = { from: formatUtcTime(sets.at(-1)!.startedMs), to: formatUtcTime(sets[0]!.startedMs) };
     return {

@@ -22,6 +22,7 @@ import { appError, errorWording } from '../../../kit/app-error.ts';
 import type { CopyWords } from '../word-keys.ts';
 import { noteDeliveredCopy } from '../../stores/missed-copies.ts';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
+import { findBackupDamage } from '../../verify/find-damage.ts';
 
 const text = textsOf<CopyWords>();
 
@@ -78,13 +79,13 @@ async function sourceOf({ backups }: JobContext, set: string): Promise<BackupSet
 }
 
 const sourceCheck = ({ set, from }: CopyData): CheckStep =>
-  check('source', async ({ backups }) => {
+  check('source', async ({ backups, clock, signal }) => {
     if (from === null) return { ok: true, text: text('source.ok', { where: await backups.folderOf(set) }) };
     const store = await backups.find(from);
-    const incompleteness = await store.incompleteness(set);
-    return incompleteness === null
+    const damage = await findBackupDamage(store, set, { clock, signal, reads: 'none' });
+    return damage === null
       ? { ok: true, text: text('source.ok', { where: `${store.place}/${set}` }) }
-      : failedCheckResult(incompleteness);
+      : failedCheckResult(damage);
   });
 
 const copySet = ({ set, from, to }: CopyData): ActStep => ({

@@ -24,6 +24,7 @@ import { AWAITED_COPY_DAYS } from '../../../../shared/backups/retention.ts';
 import { DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
 import { noteHoles } from '../../stores/missed-copies.ts';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
+import { decideOnIntactBackups } from './retain-evidence.ts';
 
 const text = textsOf<RetainWords>();
 
@@ -160,7 +161,8 @@ const readableCheck = ({ id, sets }: PlannedStore): CheckStep =>
     const figures = { held: held.length, goes: sets.length };
     // A scheduled run shows its steps and not its plan, so the hold is said here too.
     const [hold] = findRetentionHolds(await backups.list(), profile.id);
-    return { ok: true, text: hold ? text('store.held', { ...figures, set: hold.set.id }) : text('store.ok', figures) };
+    if (hold) return { ok: true, text: text('store.held', { ...figures, set: hold.set.id }) };
+    return { ok: true, text: text(sets.length > 0 ? 'store.reads' : 'store.ok', figures) };
   });
 
 /** A scheduled run has nobody to ask. It keeps the backups, and ends as incomplete until somebody has answered. */
@@ -248,7 +250,7 @@ function removal(data: RetainData, { id: storeId }: PlannedStore, planned: Going
         : 'done';
     },
     async act(context) {
-      const [now] = await readRetentionDecisions(context, [storeId], data.unfinishedDays);
+      const now = await decideOnIntactBackups(context, storeId, whole, data.unfinishedDays);
       const free = new Set(now === undefined ? [] : mayGo(now));
       const store = await freshStore(catalogueOf(context.backups), storeId);
       const isWhole = new Set((await store.read()).sets.map(({ header }) => header.id));

@@ -11,7 +11,7 @@ import type { FleetArea } from '../area.ts';
 import { createFleetEvent } from '../event.ts';
 import { backupContentProblems } from './mark-problems.ts';
 import { oplogBackupProblems } from './oplog-problems.ts';
-import { backupsOfDeployment } from '../../../../shared/backups/stores/own-sets.ts';
+import { isKnownOwn } from '../../../../shared/backups/stores/own-sets.ts';
 import { rpoOf } from '../../../../shared/backups/rpo.ts';
 import { replayCheckProblems, rpoProblems, rtoProblems, redisPitrGapProblems } from './rpo-problems.ts';
 import { backupSetProblems } from './set-problems.ts';
@@ -42,14 +42,14 @@ export const BACKUPS_FLEET_AREA: FleetArea = {
   charts: {},
 };
 
-/** Health comes later, with the problems. */
+/** It counts only the backups that are known to be this deployment's. Health comes later, with the problems. */
 export function backupSummaryOf(
   backups: BackupsState,
   profileId: string,
   scheduled: readonly ScheduledBackup[],
   nowMs: number,
 ): BackupSummary {
-  const all = backupsOfDeployment(backups);
+  const all = Object.values(backups.sets).filter(isKnownOwn);
   const verified = all.filter((set) => set.verified?.ok === true);
   const own = sortBackupsNewestFirst(all.filter((set) => set.profileId === profileId));
   return {

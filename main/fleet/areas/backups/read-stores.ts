@@ -1,10 +1,10 @@
-// Checks the stores of a connection without its servers, so that it works when they are down or their passwords are unknown.
+// Checks the stores of a connection. It needs nothing from the servers, so it works when they are down or their passwords are unknown.
 
 import { AppError } from '../../../../shared/errors.ts';
 import type { BackupsState, StoreFreshness } from '../../../../shared/model/backup.ts';
 import type { BackupSummary, FleetState } from '../../../../shared/model/fleet.ts';
 import type { Wording } from '../../../../shared/text.ts';
-import { readNewestBackupHeartbeat } from '../../../backup/status.ts';
+import { readNewestBackupHeartbeat, findBackupDamage } from '../../../backup/status.ts';
 import { errorWording } from '../../../kit/app-error.ts';
 import { STORE_CHECK_KINDS } from './store-kinds.ts';
 import type { SessionOptions } from '../../session.ts';
@@ -13,14 +13,19 @@ import { backupSummaryOf, continuousSummaryOf } from './backups.ts';
 import { rpoProblems } from './rpo-problems.ts';
 import type { ProblemRuleContext } from '../finding.ts';
 import { backupSetProblems } from './set-problems.ts';
+import { newestCheckedCopies } from '../../../../shared/backups/stores/freshness.ts';
 
 type StoreCheckOptions = Pick<
   SessionOptions,
   'profile' | 'backups' | 'scheduledBackups' | 'isBackupRunning' | 'proofDays' | 'clock'
 >;
 
-/** The board of a connection whose servers were not asked. It has only problems of {@link STORE_CHECK_KINDS}. */
-export async function readStoreBoard(options: StoreCheckOptions, lacksPasswords: boolean): Promise<FleetState> {
+/** The board of a connection's stores. `asksServers`: for their ids alone. It has only problems of {@link STORE_CHECK_KINDS}. */
+export async function readStoreBoard(
+  options: StoreCheckOptions,
+  lacksPasswords: boolean,
+  asksServers = false,
+): Promise<FleetState> {
   const { profile, backups } = options;
   const [scheduled, nowMs] = [options.scheduledBackups?.() ?? [], options.clock.now()];
   const empty = initialFleetState(profile, true, 0);
@@ -34,20 +39,33 @@ export async function readStoreBoard(options: StoreCheckOptions, lacksPasswords:
   };
   // One small request finds a store that hangs, so that the reading does not wait for it.
   await Promise.allSettled(profile.stores.map(({ id }) => backups.probe(id, (store) => store.objects.stat('probe'))));
+  if (asksServers && !lacksPasswords) await (await backups.deployment()).askServers();
   let [stored, summary] = await read();
-  const inspected = new Set<string>();
-  async function isChangedBy(store: StoreFreshness): Promise<boolean> {
-    const copy = `${store.id}/${store.set}`;
-    if (inspected.has(copy)) return false;
-    inspected.add(copy);
-    return markIfIncomplete(options, store).catch((error: unknown) => {
+  /** A listing reads only manifests. True if a look at the files has changed the store's state. */
+  async function inspect({ id, state, set }: StoreFreshness): Promise<boolean> {
+    if (state !== 'fresh') return false;
+    const search = { clock: options.clock, signal: new AbortController().signal, reads: 'changed' } as const;
+    const newest = newestCheckedCopies(id, Object.values(stored.sets));
+    const intact = newest.filter(({ copies }) =>
+      copies.every((copy) => copy.store !== id || copy.verified?.ok !== false),
+    );
+    try {
+      const store = await backups.find(id);
+      for (const setId of new Set([set!, ...intact.map((each) => each.id)])) {
+        const damage = await findBackupDamage(store, setId, search);
+        if (damage === null) continue;
+        // A store that did not take the note would still be listed as fresh.
+        if ((await store.verification(setId)).verified?.ok !== false) troubles.set(id, damage);
+        return true;
+      }
+      return false;
+    } catch (error) {
       if (!(error instanceof AppError)) throw error;
-      troubles.set(store.id, errorWording(error));
+      troubles.set(id, errorWording(error));
       return true;
-    });
+    }
   }
-  // The backup before a damaged one may be recent enough, and is inspected in its turn.
-  while ((await Promise.all((summary.stores ?? []).map(isChangedBy))).includes(true)) [stored, summary] = await read();
+  if ((await Promise.all((summary.stores ?? []).map(inspect))).includes(true)) [stored, summary] = await read();
 
   // Without the status file, the summary says nothing of continuous backup.
   const failures = Object.values(stored.stores).map(({ failure }) => failure);
@@ -78,18 +96,4 @@ export async function readStoreBoard(options: StoreCheckOptions, lacksPasswords:
     ...state,
     problems: Object.fromEntries(found.map((problem) => [problem.id, { ...problem, sinceMs: nowMs }])),
   };
-}
-
-/** A listing reads only manifests. A file that has gone since the verification is recorded with the backup, where every board sees it. */
-async function markIfIncomplete(
-  { backups, clock }: StoreCheckOptions,
-  { id, state, set }: StoreFreshness,
-): Promise<boolean> {
-  if (state !== 'fresh' || set === null) return false;
-  const store = await backups.find(id);
-  const reason = await store.incompleteness(set);
-  if (reason === null) return false;
-  const faults = [{ file: set, reason: reason.en, said: reason }];
-  await store.recordVerification(set, { verified: { atMs: clock.now(), ok: false, by: 'marsad', faults } });
-  return true;
 }

@@ -178,6 +178,47 @@ test('a connection that is pointed at staging takes staging’s backups for its 
   assert.deepEqual(idsInFolder(store), [...own, last]);
 });
 
+test('the check asks the servers behind a new address, and doubts its backups while they are silent', async () => {
+  const { machineFor } = await sharedStore();
+  const [live, staged] = [await redisWith('real'), await redisWith('test')];
+  const desk = await machineFor(live);
+  await desk.take();
+  desk.configure({ redis: { seeds: [`localhost:${live.node.port}`] } });
+  assert.deepEqual(await desk.check(), [0, 'fresh']);
+  await staged.node.kill();
+  desk.configure({ redis: staged.redis });
+  assert.deepEqual(await desk.check(), [8, 'unclear']);
+  await desk.answer('this');
+  assert.deepEqual(await desk.check(), [0, 'fresh']);
+});
+
+test('the check notices other servers at the same address, and the board does not count the old backups', async () => {
+  const { machineFor } = await sharedStore();
+  const live = await mongoWith('real');
+  const desk = await machineFor(live);
+  await desk.take();
+  await live.client.close();
+  await live.set.stop();
+  await mongoWith('test', { ports: [live.set.members[0].port] });
+  assert.deepEqual(await desk.check(), [8, 'unclear']);
+  const { sets, lastSetMs } = JSON.parse((await desk.attempt('fleet', '--json')).stdout).backups;
+  assert.deepEqual([sets, lastSetMs], [0, null]);
+});
+
+test('`newest` does not bring the keys of servers at which the connection was pointed for a while', async () => {
+  const { machineFor } = await sharedStore();
+  const [live, staged] = [await redisWith('real'), await redisWith('test')];
+  const desk = await machineFor(live);
+  const own = await desk.take();
+  desk.configure({ redis: staged.redis });
+  await desk.take();
+  const restarted = await replace(live, 'later');
+  desk.configure({ redis: live.redis });
+  assert.notEqual((await desk.run('backup.restore', 'set=newest')).code, 0);
+  await desk.marsad('run', 'backup.claim', `set=${own}`, 'owner=this', '--yes');
+  assert.deepEqual(await restoreNewest(desk, restarted), [0, 'real']);
+});
+
 test('a replica set keeps its backups through a restart, a copy of its disk does not get them, and a rebuilt one asks', async () => {
   const { store, machineFor } = await sharedStore();
   const live = await mongoWith('real');

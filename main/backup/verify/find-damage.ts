@@ -1,0 +1,72 @@
+// Finds out whether a stored backup is still as it was written. The hashes are in the header, so this needs no key and no worker.
+
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock } from '../../../shared/clock.ts';
+import type { BackupFileFault } from '../../../shared/model/backup.ts';
+import type { Wording } from '../../../shared/text.ts';
+import { errorPart } from '../../kit/app-error.ts';
+import { unlessAborted } from '../../kit/within-time.ts';
+import { MANIFEST_FILE, type StoredBackupFile } from '../set/manifest.ts';
+import { backupHeaderOf } from '../set/open-set.ts';
+import { forEachFile, hasValidFileChecksum } from '../set/set-files.ts';
+import { BACKUP_VERIFICATION_FILE } from '../set/verification.ts';
+import type { BackupSetStore } from '../stores/set-store.ts';
+
+const LARGE_FILES_AT_ONCE = 4;
+
+export interface DamageSearch {
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  /** Which files are hashed; the sizes of all are compared. `changed`: those of a folder that were written to after the last check. */
+  readonly reads: 'all' | 'changed' | 'none';
+  readonly onRead?: (file: StoredBackupFile) => void;
+}
+
+/**
+ * Says what is damaged, and notes that with the backup, where every board and retention see it. Null: nothing is. Throws if the backup
+ * cannot be read, which is no evidence of damage.
+ */
+export async function findBackupDamage(
+  store: BackupSetStore,
+  setId: string,
+  search: DamageSearch,
+): Promise<Wording | null> {
+  const missing = await store.incompleteness(setId);
+  const fault = missing ? faultIn(setId, missing) : await findChangedFile(store, setId, search);
+  if (fault === undefined) return null;
+  const verified = { atMs: search.clock.now(), ok: false, by: 'marsad', faults: [fault] };
+  await store.recordVerification(setId, { verified }).catch(() => undefined); // a store that cannot be written must not hide the damage
+  return fault.said;
+}
+
+const faultIn = (file: string, said: Wording) => ({ file, reason: said.en, said }) satisfies BackupFileFault;
+
+async function findChangedFile(store: BackupSetStore, setId: string, { reads, signal, onRead }: DamageSearch) {
+  if (reads === 'none') return undefined;
+  const { files } = backupHeaderOf(await store.document(setId));
+  const chosen = reads === 'all' ? files : await writtenSinceCheck(store, setId, files);
+  if (chosen.length === 0) return undefined;
+  const source = await store.files(setId, signal);
+  let changed: string | undefined;
+  const read = async (file: StoredBackupFile, stopped: AbortSignal): Promise<void> => {
+    if (changed === undefined && !(await hasValidFileChecksum(source, file, stopped))) changed = file.path;
+    onRead?.(file);
+  };
+  await unlessAborted(signal, forEachFile(chosen, LARGE_FILES_AT_ONCE, read, signal)); // a file system that is gone never answers
+  if (changed !== undefined)
+    return faultIn(changed, errorPart('damage.in-file', { path: changed, fault: errorPart('damage.changed') }));
+  // The new date of the record spares the next check these files. Without it they are only read again.
+  if (reads === 'changed') await store.recordVerification(setId, {}).catch(() => undefined);
+  return undefined;
+}
+
+/** Both dates are by the disk's own clock. */
+async function writtenSinceCheck(store: BackupSetStore, setId: string, files: readonly StoredBackupFile[]) {
+  const folder = store.kind === 'local' ? await store.folderOf(setId) : null;
+  if (folder === null) return [];
+  const writtenMs = async (path: string) => (await stat(join(folder, path)).catch(() => undefined))?.mtimeMs;
+  const checkedMs = (await writtenMs(BACKUP_VERIFICATION_FILE)) ?? (await writtenMs(MANIFEST_FILE)) ?? 0;
+  const times = await Promise.all(files.map(({ path }) => writtenMs(path)));
+  return files.filter((_, index) => (times[index] ?? Infinity) > checkedMs);
+}

@@ -1,0 +1,97 @@
+// A backup may decay after its verification. Retention and the check go by what the store holds now.
+
+import { test } from 'node:test';
+import assert from 'node:assert/strict';
+import { globSync, readFileSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Redis } from 'ioredis';
+import { idsInFolder, newMachine } from '../../../fixtures/backup/machines.ts';
+import { testServers } from '../../../fixtures/servers.ts';
+
+const servers = await testServers();
+const node = await servers.redisNode({ settings: { 'repl-diskless-sync-delay': '0' } });
+const set = await servers.mongoSet({ members: [{}], name: 'rs0' });
+const [redis, mongo] = [new Redis({ port: node.port }), await set.connect()];
+servers.lifetime.add(() => (redis.disconnect(), mongo.close()));
+await redis.set('order', 1);
+await mongo.db('shop').collection('orders').insertOne({ _id: 1 });
+
+async function machineWith(storeIds = ['disk'], more = {}) {
+  const folders = await Promise.all(storeIds.map((id) => servers.newFolder(id)));
+  const machine = await newMachine(servers, {
+    redis: { seeds: [`127.0.0.1:${node.port}`] },
+    mongo: { seeds: set.seeds, replicaSet: 'rs0' },
+    stores: storeIds.map((id, index) => ({ kind: 'local', id, folder: folders[index], keep: { count: 1 } })),
+    ...more,
+  });
+  const retain = async () => [(await machine.run('backup.retain')).code, ...folders.map((each) => idsInFolder(each))];
+  return { ...machine, folders, store: folders[0], retain };
+}
+
+const fileOf = (store, id, pattern = 'redis/*.rdb*') => globSync(join(store, id, pattern))[0];
+
+/** The file keeps its size and date, as when a disk decays. */
+function decay(file: string, { keepsDate = true } = {}): void {
+  const [bytes, { atime, mtime }] = [readFileSync(file), statSync(file)];
+  bytes[bytes.length >> 1] ^= 255;
+  writeFileSync(file, bytes);
+  if (keepsDate) utimesSync(file, atime, mtime);
+}
+
+test('each store keeps its newest intact backup of each database, and the check then fails', async () => {
+  const { take, retain, check, folders } = await machineWith(['one', 'two']);
+  await take('store=all');
+  const both = await take('store=all');
+  const [ofMongo, ofRedis] = [await take('store=all', 'what=mongo'), await take('store=all', 'what=redis')];
+  decay(fileOf(folders[1], ofMongo, 'mongo/shop/orders.bson*'));
+  assert.deepEqual(await retain(), [7, [ofMongo, ofRedis], [both, ofMongo, ofRedis]]);
+  assert.deepEqual(await check(), [8, 'fresh', 'damaged']);
+});
+
+test('nothing is deleted while no backup is intact', async () => {
+  const { take, retain, store } = await machineWith();
+  const ids = [await take('what=redis'), await take('what=redis')];
+  for (const id of ids) decay(fileOf(store, id));
+  assert.deepEqual(await retain(), [7, ids]);
+  assert.deepEqual((await retain())[1], ids);
+});
+
+test('a backup that cannot be read stays, and so does the one before it', async () => {
+  const { take, retain, store } = await machineWith();
+  const [, ...ids] = [await take('what=redis'), await take('what=redis'), await take('what=redis')];
+  const file = fileOf(store, ids[1]);
+  rmSync(file);
+  symlinkSync(file, file);
+  assert.deepEqual(await retain(), [7, ids]);
+});
+
+test('retention reads an encrypted backup without its passphrase', async () => {
+  const { take, retain, store, env } = await machineWith(['disk'], { backup: { encryption: 'passphrase' } });
+  env.MARSAD_BACKUP_PASSPHRASE = 'the passphrase of the shop';
+  const [, ...ids] = [await take('what=redis'), await take('what=redis'), await take('what=redis')];
+  delete env.MARSAD_BACKUP_PASSPHRASE;
+  decay(fileOf(store, ids[1]));
+  assert.deepEqual(await retain(), [7, ids]);
+});
+
+for (const [damage, harm] of Object.entries({
+  'a missing file': (store, id) => rmSync(fileOf(store, id)),
+  'a file that was written to': (store, id) => decay(fileOf(store, id), { keepsDate: false }),
+  'a damaged manifest': (store, id) => decay(fileOf(store, id, 'manifest.json')),
+}))
+  test(`the check fails for ${damage} in the newest backup, although the one before it is fresh`, async () => {
+    const { take, check, store } = await machineWith();
+    await take();
+    harm(store, await take());
+    assert.deepEqual(await check(), [8, 'damaged']);
+    await take();
+    assert.deepEqual(await check(), [0, 'fresh']);
+  });
+
+test('a plan that misses a file marks the backup', async () => {
+  const { take, attempt, marsad, store } = await machineWith();
+  const id = await take();
+  rmSync(fileOf(store, id));
+  await attempt('plan', 'backup.restore', `set=${id}`);
+  assert.equal(JSON.parse(await marsad('backups', '--json')).sets[0].verified.ok, false);
+});
