@@ -299,6 +299,21 @@ test('documents are written by servers/mongo/raw/write-commands.ts', () => {
   );
 });
 
+test('CLIENT LIST and INFO commandstats each have one parser', () => {
+  const code = (file: string): string => textOf(file).replaceAll(/^\s*(?:\/\/|\/?\*).*/gm, '');
+  const ofClients = sources.filter((file) =>
+    /\/[^/\n]* (?:l?addr|flags|cmd|age|idle|db|user)=[^/\n]*\/[gm]*[.)]|(?:includes|startsWith)\(['`] ?(?:id|l?addr|name|flags|user)=/.test(
+      code(file),
+    ),
+  );
+  assert.deepEqual(ofClients, ['main/servers/redis/traffic/client-list.ts']);
+  const ofCommands = sources.filter((file) => /calls=(?:\(|\[|')|'cmdstat_'/.test(code(file)));
+  assert.deepEqual(
+    ofCommands.filter((file) => !file.endsWith('/restore-counters.ts')),
+    ['main/servers/redis/traffic/command-stats.ts'],
+  );
+});
+
 /** Who reads the key or the values of a text, and why. Everything else decides by kinds, facts and the ids of errors. */
 const TEXT_READERS: Readonly<Record<string, readonly string[]>> = {
   'they only choose or quote words': [

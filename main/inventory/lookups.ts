@@ -6,12 +6,13 @@ import { AppError } from '../../shared/errors.ts';
 import type { LookupOwner } from '../../shared/model/fleet.ts';
 import { redisFigure, type RedisNode } from '../../shared/model/redis.ts';
 import { queryEachServer } from '../kit/few-at-a-time.ts';
-import { infoFieldsWithPrefix, parseInfo } from '../servers/redis/reading/parse-info.ts';
+import { parseInfo } from '../servers/redis/reading/parse-info.ts';
 import type { MonitoredCommand, RedisAccess } from '../servers/redis/redis-access.ts';
 import type { ServerContext } from '../steps/step.ts';
 import { groupKeys, keyGroupFinder, type SampledKey } from './key-groups.ts';
 import { waitingWord } from './names.ts';
 import { CONSUMING_COMMAND } from './redis-clients.ts';
+import { parseCommandStats } from '../servers/redis/traffic/command-stats.ts';
 
 /** MONITOR slows a server down, so the sample is short and small. */
 const SAMPLE = { durationMs: 1000, maxBytes: 256 * 1024 } as const;
@@ -42,8 +43,8 @@ export async function readCommandCalls(
 ): Promise<CommandCalls> {
   const asking = ({ id }: RedisNode) => redis.command(id, ['INFO', 'commandstats'], { signal });
   return (await queryEachServer(nodes, asking, { signal })).answered
-    .flatMap(({ answer }) => infoFieldsWithPrefix(parseInfo(String(answer)), 'cmdstat_'))
-    .map(([field, stat]) => [field.slice('cmdstat_'.length), Number(/calls=(\d+)/.exec(stat)?.[1] ?? 0)]);
+    .flatMap(({ answer }) => parseCommandStats(parseInfo(String(answer))))
+    .map(({ name, calls }) => [name, calls]);
 }
 
 export const hasConsumers = (calls: CommandCalls): boolean => calls.some(([name]) => CONSUMING_COMMAND.test(name));

@@ -5,7 +5,7 @@ import type { Hold } from '../../shared/model/apps/inventory.ts';
 import type { RedisNode } from '../../shared/model/redis.ts';
 import { keyFamilyPattern } from '../servers/redis/keys/key-family.ts';
 import { printableBytes } from '../servers/redis/keys/key-name.ts';
-import { clientField, clientListLines } from '../servers/redis/traffic/client-list.ts';
+import { isReplicationLink, parseClientList, type ListedClient } from '../servers/redis/traffic/client-list.ts';
 import type { RedisAccess } from '../servers/redis/redis-access.ts';
 import { isMarsadClientName } from '../servers/redis/wire/work-mark.ts';
 import { applicationId, type ClientConnection } from './applications.ts';
@@ -32,8 +32,8 @@ export async function readRedisConnections(
   signal: AbortSignal,
 ): Promise<{ readonly connections: readonly RedisConnection[]; readonly holds: readonly Hold[] }> {
   const listing = redis.commandBuffer(node.id, ['CLIENT', 'LIST'], { signal });
-  const lines = clientListLines(await gaps.unlessRefused('CLIENT LIST', 'applications', listing));
-  const connections = lines.map((line) => redisConnectionOf(line, formatAddress(node)));
+  const clients = parseClientList(await gaps.unlessRefused('CLIENT LIST', 'applications', listing));
+  const connections = clients.map((client) => redisConnectionOf(client, formatAddress(node)));
   const ofApplications = connections.filter(({ role }) => role === 'application');
   const subscribers = ofApplications.filter(({ held }) => held.includes('subscription'));
   const asking = subscribers.length > 0 && redis.command(node.id, ['PUBSUB', 'CHANNELS'], { signal });
@@ -55,35 +55,34 @@ export async function readRedisConnections(
   return { connections, holds };
 }
 
-/** From a line of CLIENT LIST. */
-export function redisConnectionOf(line: string, server: string): RedisConnection {
-  const field = (name: string): string => clientField(line, name);
-  const [address, flags, command] = [field('addr'), field('flags'), field('cmd')];
-  const name = printableBytes(Buffer.from(field('name')), 200);
+export function redisConnectionOf(client: ListedClient, server: string): RedisConnection {
+  const { address, host, user, flags, command, database } = client;
+  const name = printableBytes(Buffer.from(client.name), 200);
   const held: Hold['kind'][] = [];
   // WAIT and a paused server block a client too.
   if (flags.includes('b') && (CONSUMING_COMMAND.test(command) || command === 'xread')) held.push('blocking-read');
-  if (['sub', 'psub', 'ssub'].some((count) => Number(field(count)) > 0)) held.push('subscription');
+  if (client.subscriptions > 0) held.push('subscription');
   if (flags.includes('x')) held.push('transaction');
   return {
-    role: roleOf(name, flags),
+    role: roleOf(client),
     name: readableClientName(name),
-    driver: field('lib-name'),
-    user: field('user'),
+    driver: client.library,
+    user,
     server,
-    host: address.replace(/:\d+$/, ''),
+    host,
     isClient: true,
     address,
-    database: Number(field('db')),
+    database,
     command,
-    idleSeconds: Number(field('idle')),
+    idleSeconds: client.idleMs / 1000,
     held,
   };
 }
 
-function roleOf(name: string, flags: string): RedisConnection['role'] {
+function roleOf(client: ListedClient): RedisConnection['role'] {
+  const { name } = client;
   // Continuous backup reads the replication stream, and so has a replica's flag.
   if (isMarsadClientName(name)) return 'marsad';
-  if (/[MS]/.test(flags) && !flags.includes('O')) return 'replica';
+  if (isReplicationLink(client)) return 'replica';
   return /^sentinel-[\da-f]{8}-(?:cmd|pubsub)$/.test(name) ? 'sentinel' : 'application';
 }

@@ -30,6 +30,7 @@ import { AppError } from '../../../shared/errors.ts';
 import type { NodeReadFailure } from '../../../shared/contract/redis/insight.ts';
 import { databaseKeyCountsOfNodes } from '../redis-insight/databases.ts';
 import { queryEachRedisNode, type NodeReply } from '../redis-insight/each-node.ts';
+import { parseClientList } from '../../servers/redis/traffic/client-list.ts';
 
 /** An operator waits for the answer, so it takes no longer than this. */
 const LONGEST_MS = 4_000;
@@ -148,8 +149,7 @@ function usesSeenMs(info: RedisInfo, replicas: NodeReply | undefined): number {
   const hasBeenReplica =
     (numericInfoField(info, 'total_net_repl_input_bytes') ?? Number(/[^0]/.test(info.get('master_replid2') ?? ''))) > 0;
   if (!hasBeenReplica) return (numericInfoField(info, 'uptime_in_seconds') ?? 0) * 1000;
-  const links = Buffer.isBuffer(replicas) ? replicas.toString() : '';
-  return Math.max(0, ...Array.from(links.matchAll(/ age=(\d+)/g), ([, seconds]) => Number(seconds) * 1000));
+  return Math.max(0, ...parseClientList(replicas).map(({ ageMs }) => ageMs));
 }
 
 interface SampleWork {

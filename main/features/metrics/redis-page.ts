@@ -10,6 +10,7 @@ import {
   REPLICA_EXPORTER_METRICS,
   type ExporterMetricMapping,
 } from '../../servers/redis/exporter/exporter-names.ts';
+import { parseCommandStats } from '../../servers/redis/traffic/command-stats.ts';
 
 const TIMEOUT_MS = 5000;
 
@@ -81,16 +82,12 @@ function putReplicas(page: MetricsPageBuilder, info: RedisInfo): void {
   }
 }
 
-/** `cmdstat_get:calls=1,usec=2,…,rejected_calls=0,failed_calls=0` */
 function putCommands(page: MetricsPageBuilder, info: RedisInfo): void {
-  for (const [field, value] of info) {
-    const cmd = /^cmdstat_(.+)$/.exec(field)?.[1];
-    if (cmd === undefined) continue;
-    const micros = partOf(value, 'usec');
-    page.put('redis_commands_total', partOf(value, 'calls'), { cmd });
-    page.put('redis_commands_duration_seconds_total', micros === null ? null : micros / 1e6, { cmd });
-    page.put('redis_commands_failed_calls_total', partOf(value, 'failed_calls'), { cmd });
-    page.put('redis_commands_rejected_calls_total', partOf(value, 'rejected_calls'), { cmd });
+  for (const { name: cmd, calls, micros, failed, rejected } of parseCommandStats(info)) {
+    page.put('redis_commands_total', calls, { cmd });
+    page.put('redis_commands_duration_seconds_total', micros / 1e6, { cmd });
+    page.put('redis_commands_failed_calls_total', failed, { cmd });
+    page.put('redis_commands_rejected_calls_total', rejected, { cmd });
   }
 }
 

@@ -5,7 +5,7 @@ import type { Session } from '../../fleet/session.ts';
 import { printableBytes } from '../../servers/redis/keys/key-name.ts';
 import { queryEachRedisNode } from './each-node.ts';
 import { buildRankedList } from '../server-lists.ts';
-import { clientField, clientListLines } from '../../servers/redis/traffic/client-list.ts';
+import { parseClientList, type ListedClient } from '../../servers/redis/traffic/client-list.ts';
 
 const MAX_ROWS = 1000;
 
@@ -23,7 +23,7 @@ export async function readRedisClients(
     signal,
   );
   const rows = asked.answered.flatMap(({ node, server, replies: [list, own] }) =>
-    clientListLines(list).map((line) => ({ nodeId: node.id, server, ...parseClientListEntry(line, String(own)) })),
+    parseClientList(list).map((client) => ({ nodeId: node.id, server, ...rowOf(client, String(own)) })),
   );
   return buildRankedList(asked, rows, weightOf, { atMs, most: MAX_ROWS, isOfTools });
 }
@@ -37,30 +37,12 @@ function weightOf({ bytes, waitingBytes, isBlocked }: RedisClientListRow): numbe
   return waitingBytes * 10 + (bytes ?? 0) + (isBlocked ? 1 : 0);
 }
 
-export type ClientListEntry = Omit<RedisClientListRow, 'nodeId' | 'server'>;
-
-/** One line of CLIENT LIST: `id=3 addr=127.0.0.1:52555 name= age=8 …`. */
-export function parseClientListEntry(line: string, ownId = ''): ClientListEntry {
-  const field = (name: string): string => clientField(line, name);
-  const number = (name: string): number | null => {
-    const value = field(name);
-    return value === '' || Number.isNaN(Number(value)) ? null : Number(value);
-  };
-  const id = field('id');
-  const name = printableBytes(Buffer.from(field('name')), 200);
-  return {
-    id,
-    address: field('addr'),
-    name,
-    user: field('user'),
-    kind: kindOf(field('flags'), id === ownId || name.startsWith('marsad')),
-    command: field('cmd').replace('|', ' ').replace('NULL', ''),
-    ageMs: (number('age') ?? 0) * 1000,
-    idleMs: (number('idle') ?? 0) * 1000,
-    bytes: number('tot-mem'),
-    waitingBytes: number('omem') ?? 0,
-    isBlocked: field('flags').includes('b'),
-  };
+function rowOf(client: ListedClient, ownId: string): Omit<RedisClientListRow, 'nodeId' | 'server'> {
+  const { id, address, user, flags, ageMs, idleMs, bytes, waitingBytes } = client;
+  const name = printableBytes(Buffer.from(client.name), 200);
+  const kind = kindOf(flags, id === ownId || name.startsWith('marsad'));
+  const command = client.command.replace('|', ' ').replace('NULL', '');
+  return { id, address, name, user, kind, command, ageMs, idleMs, bytes, waitingBytes, isBlocked: flags.includes('b') };
 }
 
 function kindOf(flags: string, isOwn: boolean): RedisClientListRow['kind'] {

@@ -10,6 +10,7 @@ import { marsadCausedErrorCount, classifyCommandSender } from '../../servers/red
 import { parseInfo } from '../../servers/redis/reading/parse-info.ts';
 import { queryEachRedisNode, type NodeReplies, type NodeReply } from './each-node.ts';
 import { buildRankedList } from '../server-lists.ts';
+import { parseCommandStats } from '../../servers/redis/traffic/command-stats.ts';
 
 const MAX_ROWS = 300;
 const MAX_TROUBLES = 200;
@@ -27,7 +28,7 @@ export async function readCommandStats(session: Session, atMs: number, signal: A
     signal,
   );
   const uses = mergeCommandStats(
-    asked.answered.map(({ replies: [stats, latency] }) => parseCommandStats(textOf(stats), textOf(latency))),
+    asked.answered.map(({ replies: [stats, latency] }) => usesOnNode(textOf(stats), textOf(latency))),
   );
   const thresholds = asked.answered.flatMap(({ replies }) =>
     Array.isArray(replies[4]) ? [String(replies[4][1])] : [],
@@ -47,21 +48,18 @@ export async function readCommandStats(session: Session, atMs: number, signal: A
 
 type NodeUse = Omit<RedisCommandStats, 'sender' | 'share' | 'meanMs'>;
 
-/** `cmdstat_get:calls=1,usec=9,usec_per_call=9.00,rejected_calls=0,failed_calls=0`, `latency_percentiles_usec_get:p50=1,p99=2,p99.9=3` */
-export function parseCommandStats(commandStats: string, latencyStats: string): readonly NodeUse[] {
+/** `latencyStats`: `latency_percentiles_usec_get:p50=1,p99=2,p99.9=3` */
+function usesOnNode(commandStats: string, latencyStats: string): readonly NodeUse[] {
   const latencies = parseInfo(latencyStats);
-  return [...parseInfo(commandStats)].flatMap(([field, value]) => {
-    if (!field.startsWith('cmdstat_')) return [];
-    const name = field.slice('cmdstat_'.length);
+  return parseCommandStats(parseInfo(commandStats)).map(({ name, calls, micros, failed, rejected }) => {
     const p99 = pairsOf(latencies.get(`latency_percentiles_usec_${name}`) ?? '').get('p99');
-    const pairs = pairsOf(value);
     return {
       command: name.replace('|', ' ').toUpperCase(),
-      calls: pairs.get('calls') ?? 0,
-      totalMs: (pairs.get('usec') ?? 0) / 1000,
+      calls,
+      totalMs: micros / 1000,
       p99Ms: p99 === undefined ? null : p99 / 1000,
-      failed: pairs.get('failed_calls') ?? 0,
-      rejected: pairs.get('rejected_calls') ?? 0,
+      failed: failed ?? 0,
+      rejected: rejected ?? 0,
     };
   });
 }

@@ -16,6 +16,7 @@ import { printableBytes } from '../../servers/redis/keys/key-name.ts';
 import { compileKeyPattern } from '../../servers/redis/keys/key-pattern.ts';
 import type { ChannelMessage, MonitoredCommand } from '../../servers/redis/redis-access.ts';
 import { isSecretSetting } from '../../servers/redis/typed/reply-text.ts';
+import { parseClientList, type ListedClient } from '../../servers/redis/traffic/client-list.ts';
 
 const MAX_NAMES = 5_000;
 const MAX_CLIENTS = 100_000;
@@ -66,14 +67,13 @@ export class WatchTally {
     return this.#unnamedOn.has(server);
   }
 
-  /** `lines`: of CLIENT LIST. */
-  nameClients(server: string, lines: readonly string[]): void {
+  nameClients(server: string, clients: readonly ListedClient[]): void {
     this.#unnamedOn.delete(server);
-    for (const line of lines) this.#name(server, line);
+    for (const client of clients) this.#name(server, client);
   }
 
-  #name(server: string, line: string): void {
-    const connection = redisConnectionOf(line, server);
+  #name(server: string, listed: ListedClient): void {
+    const connection = redisConnectionOf(listed, server);
     const client = this.#clientAt(server, connection.address);
     client.label = applicationLabel(joinApplications('redis', [connection])[0]!);
     client.role = connection.role === 'application' ? 'application' : 'other';
@@ -96,7 +96,8 @@ export class WatchTally {
     // A connection of one request is gone before the next CLIENT LIST.
     const naming =
       name === 'client' || name === 'hello' ? args.findIndex((each) => /^setname$/i.test(String(each))) : -1;
-    if (naming >= 0) this.#name(server, `addr=${address} name=${String(args[naming + 1] ?? '')}`);
+    if (naming >= 0)
+      this.#name(server, parseClientList(`id= addr=${address} name=${String(args[naming + 1] ?? '')}`)[0]!);
     const client = this.#clientAt(server, address);
     if (client.role === 'other') return;
     if (client.role === 'unknown') this.#unnamedOn.add(server);

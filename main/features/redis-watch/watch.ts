@@ -18,7 +18,7 @@ import { systemClock } from '../../kit/system-clock.ts';
 import { unescapeKeyName } from '../../servers/redis/keys/key-name.ts';
 import { keyPatternToBytes } from '../../servers/redis/keys/key-pattern.ts';
 import type { ListeningOptions, MonitoredCommand, RedisAccess } from '../../servers/redis/redis-access.ts';
-import { clientField, clientListLines } from '../../servers/redis/traffic/client-list.ts';
+import { parseClientList, type ListedClient } from '../../servers/redis/traffic/client-list.ts';
 import { WatchTally } from './tally.ts';
 
 type Input = z.output<typeof RedisWatchInput>;
@@ -120,8 +120,8 @@ async function watchNode({
   let row: WatchedServer = { server, readBytes: 0, bufferBytes: null, endsOnServer: false, end: null };
   const change = (more: Partial<WatchedServer>): void => onChange((row = { ...row, ...more }));
   // A user who may not list clients sees hosts in place of applications, and no buffer.
-  const listClients = (...which: readonly string[]): Promise<readonly string[]> =>
-    redis.commandBuffer(node.id, ['CLIENT', 'LIST', ...which], { signal }).then(clientListLines, (error: unknown) => {
+  const listClients = (...which: readonly string[]): Promise<readonly ListedClient[]> =>
+    redis.commandBuffer(node.id, ['CLIENT', 'LIST', ...which], { signal }).then(parseClientList, (error: unknown) => {
       if (error instanceof AppError || signal.aborted) return [];
       throw error;
     });
@@ -132,7 +132,7 @@ async function watchNode({
       const [own] = await listClients('ID', clientId);
       // A server that refuses is not asked again: it would count each refusal as an error.
       if (own === undefined && row.bufferBytes === null) return;
-      const bufferBytes = Number(clientField(own ?? '', 'omem'));
+      const bufferBytes = own?.waitingBytes ?? 0;
       change({ bufferBytes: Math.max(row.bufferBytes ?? 0, bufferBytes) });
       if (bufferBytes > WATCH_LIMITS.bufferBytes) return done.abort();
       if (looks % 8 === 0 && tally.hasUnnamedClients(server)) await nameClients();

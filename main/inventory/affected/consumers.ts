@@ -5,6 +5,7 @@ import { infoFieldsWithPrefix, parseInfo } from '../../servers/redis/reading/par
 import { primariesOf } from '../../servers/redis/reading/read-with-retry.ts';
 import type { ServerContext } from '../../steps/step.ts';
 import { CONSUMING_COMMAND } from '../redis-clients.ts';
+import { parseCommandStats } from '../../servers/redis/traffic/command-stats.ts';
 
 export interface ConsumerEvidence {
   /** A server has served a command that takes jobs. */
@@ -16,16 +17,16 @@ export interface ConsumerEvidence {
 }
 
 const LIST_POP = /^(?:b?[lr]pop|b?rpoplpush|b?lmove|b?lmpop)$/;
-const QUESTIONS = [
+const COMMANDS = [
   ['INFO', 'commandstats'],
   ['INFO', 'clients'],
 ];
 
 export async function readConsumerEvidence({ redis, signal }: ServerContext): Promise<ConsumerEvidence> {
   async function readNode(id: string) {
-    const replies = await redis!.pipeline(id, QUESTIONS, { signal }).catch((error: Error) => [error]);
+    const replies = await redis!.pipeline(id, COMMANDS, { signal }).catch((error: Error) => [error]);
     const info = parseInfo(replies.filter((reply) => !(reply instanceof Error)).join('\r\n'));
-    const commands = infoFieldsWithPrefix(info, 'cmdstat_').map(([field]) => field.slice('cmdstat_'.length));
+    const commands = parseCommandStats(info).map(({ name }) => name);
     // A blocking pop is counted only when it ends.
     const blocked = infoFieldsWithPrefix(info, 'blocked_clients')[0]?.[1];
     return { id, commands, isBlocked: Number(blocked) > 0, isUnknown: commands.length === 0 || blocked === undefined };

@@ -12,6 +12,8 @@ import {
   type RedisLeaseName,
 } from './redis-lease-names.ts';
 import { nullIfCommandRefused } from '../../servers/redis/errors.ts';
+import { callsIn, parseCommandStats } from '../../servers/redis/traffic/command-stats.ts';
+import { parseInfo } from '../../servers/redis/reading/parse-info.ts';
 
 export interface LeaseVoter {
   readonly nodeId: string;
@@ -132,6 +134,6 @@ export async function fenceLeaseHolder(
 
 /** How often CLIENT KILL has run on a node, which every take-over does. Null where the node does not tell: a Sentinel, or Redis 6. */
 export async function countClientKills(redis: RedisAccess, nodeId: string): Promise<number | null> {
-  const stats = String(await redis.command(nodeId, ['INFO', 'commandstats']).catch(nullIfCommandRefused));
-  return stats.includes('cmdstat_client|') ? Number(/cmdstat_client\|kill:calls=(\d+)/.exec(stats)?.[1] ?? 0) : null;
+  const info = parseInfo(String(await redis.command(nodeId, ['INFO', 'commandstats']).catch(nullIfCommandRefused)));
+  return parseCommandStats(info, 'client|').length > 0 ? callsIn(info, 'client|kill') : null;
 }

@@ -20,6 +20,7 @@ import type { ShardImportFiles } from './find-shards.ts';
 import { type RdbOrAofSummary, scanRdbOrAofFile } from './read-part.ts';
 import { truncateRegularFile } from '../../../kit/files/plain-file.ts';
 import { chosenFlush, type FlushChoice, flushesInParts } from './flushes.ts';
+import { parseCommandStats } from '../../../servers/redis/traffic/command-stats.ts';
 
 export interface LoadAofOptions {
   /** An empty standalone server on this machine that allows DEBUG. */
@@ -96,7 +97,7 @@ export async function loadStagedAof({ path, rdbVersion: version, names }: AofCon
   // A server goes on after a command that fails, as one of a newer version may.
   const stats = parseInfo(String(await redis.command(node, ['INFO', 'commandstats'])));
   const errors = parseInfo(String(await redis.command(node, ['INFO', 'errorstats'])));
-  const failed = infoFieldsWithPrefix(stats, 'cmdstat_').filter(([, stat]) => /failed_calls=[1-9]/.test(stat));
+  const failed = parseCommandStats(stats).filter((stat) => stat.failed);
   if (failed.length > 0 || infoFieldsWithPrefix(errors, 'errorstat_').length > 0)
     throw appError('unsupported', 'backup.aof-not-loaded', values);
 }

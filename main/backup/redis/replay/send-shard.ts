@@ -18,6 +18,7 @@ import type { ShardAof } from './write-aof.ts';
 import { createDefinitions } from '../definitions/create.ts';
 import { readBackupInventory } from '../definitions/in-backup.ts';
 import { errorFactsOf } from '../../../../shared/errors/kinds.ts';
+import { parseCommandStats } from '../../../servers/redis/traffic/command-stats.ts';
 
 /** About 127 years, in whole seconds. */
 export const REPLAY_EXPIRY_OFFSET_MS = 4e12;
@@ -122,10 +123,9 @@ async function requireKnownTimes(names: readonly string[], { redis, node }: Rece
 /** Changes if the server restarts, evicts a key or fails one of these commands. */
 async function lossesOf(names: readonly string[], { redis, node }: Receiver): Promise<string> {
   const info = parseInfo(String(await redis.command(node, ['INFO', 'all'])));
-  const failures = [...info]
-    .filter(([field]) => names.includes(/^cmdstat_([^|]+)/.exec(field)?.[1]?.toUpperCase() ?? ''))
-    .flatMap(([, stats]) => [...stats.matchAll(/(?:rejected|failed)_calls=(\d+)/g)])
-    .reduce((sum, [, count]) => sum + Number(count), 0);
+  const failures = parseCommandStats(info)
+    .filter(({ name }) => names.includes(name.split('|')[0]!.toUpperCase()))
+    .reduce((sum, { rejected, failed }) => sum + (rejected ?? 0) + (failed ?? 0), 0);
   return [info.get('run_id'), info.get('evicted_keys'), failures].join();
 }
 

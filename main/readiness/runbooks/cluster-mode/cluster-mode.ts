@@ -29,6 +29,8 @@ import {
 } from '../restart/redis-restart.ts';
 import { recentBackupCheck, updateConnectionStep, YES_OR_STOP_ANSWERS } from '../road-parts.ts';
 import type en from './en.json';
+import { parseClientList } from '../../../servers/redis/traffic/client-list.ts';
+import { parseCommandStats } from '../../../servers/redis/traffic/command-stats.ts';
 
 const text = textsOf<typeof en>();
 
@@ -105,8 +107,8 @@ async function usesFirstDatabase(context: RunbookContext, { server }: RequestHol
   const withKeys = [...(await readRedisInfoAt(context, server))]
     .map(([name]) => name)
     .filter((name) => /^db[1-9]\d*$/.test(name));
-  const selected =
-    String(await sendRedisCommandTo(context, server, 'CLIENT', 'LIST')).match(/(?<= db=)[1-9]\d*/g) ?? [];
+  const clients = parseClientList(await sendRedisCommandTo(context, server, 'CLIENT', 'LIST'));
+  const selected = clients.flatMap(({ database }) => database || []);
   const names = [...new Set([...withKeys, ...selected.map((number) => `db${number}`)])];
   const ok = names.length === 0;
   return { ok, text: ok ? text('databases.ok') : text('databases.not', { names: someOf(names) }) };
@@ -134,9 +136,7 @@ const AT_RISK = new Set(
 );
 
 async function commandsAtRisk(context: RunbookContext, { server }: RequestHoldPlanData): Promise<Reading> {
-  const used = [...(await readRedisInfoAt(context, server, 'commandstats'))].map(([name]) =>
-    name.replace('cmdstat_', ''),
-  );
+  const used = parseCommandStats(await readRedisInfoAt(context, server, 'commandstats')).map(({ name }) => name);
   const names = used.filter((name) => AT_RISK.has(name)).map((name) => name.toUpperCase());
   const said =
     names.length === 0 ? text('commands.none') : text('commands.some', { names: names.toSorted().join(', ') });

@@ -4,7 +4,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { countSlots } from '../../../../shared/slots.ts';
 import { databasesOfNode, type NodeDatabase } from '../../../servers/redis/keys/databases.ts';
-import { infoFieldsWithPrefix, LazyRedisInfo, numericInfoField } from '../../../servers/redis/reading/parse-info.ts';
+import { LazyRedisInfo, numericInfoField } from '../../../servers/redis/reading/parse-info.ts';
 import { parseErrorStats, isRefusalCode, parseRejectedCalls } from '../../../servers/redis/health/refusal-counter.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import type { RunbookContext } from '../runbook.ts';
@@ -18,9 +18,10 @@ import {
   type ServerHarmSample,
   type KeyOrDocumentCount,
 } from './sample.ts';
+import { callsIn, parseCommandStats } from '../../../servers/redis/traffic/command-stats.ts';
 
 /** Commands that can remove a key, also by taking its last element. FLUSHALL and FLUSHDB are never routine. */
-const REMOVING = /^cmdstat_[^|]*(del|unlink|pop|rem|trim|expire|move|rename|store$|getex)[^|]*$/i;
+const REMOVING = /^[^|]*(del|unlink|pop|rem|trim|expire|move|rename|store$|getex)[^|]*$/i;
 const FULL_SHARE = 0.9;
 
 /** `maxAgeMs` applies to the topology. The counters are always read now. */
@@ -78,8 +79,8 @@ async function sampleNode(redis: RedisAccess, node: RedisNode): Promise<NodeSamp
   if (info.get('loading') !== '0') return null;
   const figure = (field: string): number => numericInfoField(info, field) ?? 0;
   const databases = await databasesOfNode(redis, node.id, reported, { timeoutMs: HARM_SAMPLE_TIMEOUT_MS });
-  const removing = [...infoFieldsWithPrefix(info, 'cmdstat_')].filter(([field]) => REMOVING.test(field));
-  const calls = (command: string): number => partOf(info.get(`cmdstat_${command}`) ?? '', 'calls');
+  const removing = parseCommandStats(info).filter(({ name }) => REMOVING.test(name));
+  const calls = (command: string): number => callsIn(info, command);
   const errors = parseErrorStats(info);
   return {
     id: info.get('run_id') ?? node.id,
@@ -93,7 +94,7 @@ async function sampleNode(redis: RedisAccess, node: RedisNode): Promise<NodeSamp
     counters: {
       evicted: figure('evicted_keys'),
       expired: figure('expired_keys') + figure('expired_subkeys') + figure('expired_fields'),
-      deleted: sum(removing.map(([, line]) => partOf(line, 'calls'))),
+      deleted: sum(removing.map((stat) => stat.calls)),
       ...Object.fromEntries([...errors].filter(([code]) => isRefusalCode(code))),
     },
     redis: {
@@ -104,9 +105,4 @@ async function sampleNode(redis: RedisAccess, node: RedisNode): Promise<NodeSamp
       handedOver: `${calls('migrate')} ${calls('cluster|setslot')} ${countSlots(node.ranges)}`,
     },
   };
-}
-
-/** One figure of a line such as `calls=3,usec=15`. */
-function partOf(line: string, name: string): number {
-  return Number(new RegExp(`(?:^|,)${name}=(\\d+)`).exec(line)?.[1] ?? 0);
 }

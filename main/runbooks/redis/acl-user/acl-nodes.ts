@@ -11,6 +11,12 @@ import { readReplicationLogin, type ReplicationLogin } from '../../../servers/re
 import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
+import {
+  isReplicationLink,
+  isSentinelClient,
+  parseClientList,
+  type ListedClient,
+} from '../../../servers/redis/traffic/client-list.ts';
 
 export interface NodeAclState extends ServerName {
   readonly users: ReadonlyMap<string, AclUser>;
@@ -76,15 +82,17 @@ function requireRights(label: string, self: AclUser | undefined, rights: readonl
   });
 }
 
-/** Who is signed in as this user now, on any of these nodes: lines of CLIENT LIST. */
+/** Who is signed in as this user now, on any of these nodes. */
 export async function clientsOfAclUser(
   context: RunbookContext,
   nodes: readonly ServerName[],
   user: string,
-): Promise<readonly string[]> {
+): Promise<readonly ListedClient[]> {
   const lists = await Promise.all(nodes.map(({ id }) => redisOf(context).command(id, ['CLIENT', 'LIST'])));
-  return lists.flatMap((list) => String(list).split('\n')).filter((line) => `${line} `.includes(` user=${user} `));
+  return lists.flatMap(parseClientList).filter((client) => client.user === user);
 }
+
+export const isOfServers = (client: ListedClient): boolean => isReplicationLink(client) || isSentinelClient(client);
 
 /** Names the nodes that should answer, and do not. */
 export async function unresponsiveNodes(context: RunbookContext): Promise<readonly string[]> {

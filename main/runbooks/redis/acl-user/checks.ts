@@ -9,7 +9,7 @@ import type { CheckStep, RunbookContext, StepContext } from '../../engine/runboo
 import type { Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
 import { testFreshNodeLogins } from '../nodes/passwords.ts';
-import { clientsOfAclUser, readNodeAclStates, unresponsiveNodes, type NodeAclState } from './acl-nodes.ts';
+import { clientsOfAclUser, readNodeAclStates, unresponsiveNodes, type NodeAclState, isOfServers } from './acl-nodes.ts';
 import { desiredAclUserByNode, aclChangeClientImpact, type AclUserPlanData } from './plan.ts';
 import type en from './en.json';
 import { handsOver } from './retire.ts';
@@ -100,9 +100,7 @@ async function hasOtherPassword(
 ): Promise<Reading> {
   const isOwnOfNodes = nodes.some(({ users, login }) => login.password === users.get(user)?.passwords.at(-1));
   if (!isOwnOfNodes) return { ok: true, text: text('clients.ok') };
-  const others = (await clientsOfAclUser(context, nodes, user)).filter(
-    (line) => !/ flags=[A-Za-z]*[SM]| name=sentinel-/.test(line),
-  );
+  const others = (await clientsOfAclUser(context, nodes, user)).filter((client) => !isOfServers(client));
   if (others.length === 0) return { ok: true, text: text('clients.none') };
   return { ok: false, text: text('clients.left', { user, clients: others.length }) };
 }

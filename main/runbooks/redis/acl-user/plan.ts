@@ -11,7 +11,7 @@ import { findNode } from '../failover/plan.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { clientsOfAclUser, readNodeAclStates, type NodeAclState } from './acl-nodes.ts';
+import { clientsOfAclUser, readNodeAclStates, type NodeAclState, isOfServers } from './acl-nodes.ts';
 import { isForbiddenAclRule, desiredAclUser, type AclUserChange } from './target.ts';
 import { harmfulFinding, ClientImpactPolicy, warningFinding, type WithClientImpactPolicy } from '../parity/findings.ts';
 import { aclUsersLosingAccess } from '../parity/compare-access.ts';
@@ -23,6 +23,7 @@ import type en from './en.json';
 import { handsOver, leftWithOldPassword, planRetirement, type Retirement } from './retire.ts';
 import type { EarlierRun } from '../../../steps/step.ts';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
+import { isSentinelClient } from '../../../servers/redis/traffic/client-list.ts';
 
 const text = textsOf<typeof en>();
 
@@ -98,8 +99,7 @@ export async function planAclUser(
   };
   const future = desiredAclUserByNode(data, nodes);
   requireSense(data, nodes);
-  // Sentinels give their connections such names.
-  const isOfSentinels = (await clientsOfAclUser(context, nodes, user)).some((line) => line.includes(' name=sentinel-'));
+  const isOfSentinels = (await clientsOfAclUser(context, nodes, user)).some(isSentinelClient);
   if (isOfSentinels && nodes.some(({ label }) => future(label)?.isOn !== true))
     throw appError('blocked', 'redis.user-of-sentinels', { user });
   const isOpen = nodes.some(({ users }) => users.get(user)?.isOpen);
@@ -158,7 +158,7 @@ export const aclChangeClientImpact = defineClientImpactCheck(async (context, dat
       );
       const isHarmless = refused.every(({ kind }) => kind === 'unusedRules');
       const clients = isHarmless ? [] : await clientsOfAclUser(context, [node], user);
-      return clients.some((line) => !/ flags=[A-Za-z]*[SM]| name=sentinel-/.test(line)) ? [node.label] : [];
+      return clients.every(isOfServers) ? [] : [node.label];
     }),
   );
   const labels = affected.flat();

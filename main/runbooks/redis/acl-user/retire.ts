@@ -5,14 +5,14 @@ import { randomBytes } from 'node:crypto';
 import { formatAddress } from '../../../../shared/address.ts';
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
 import { aclPasswordHash } from '../../../servers/redis/acl/acl-user.ts';
-import { clientField } from '../../../servers/redis/traffic/client-list.ts';
+import { isSentinelClient, type ListedClient } from '../../../servers/redis/traffic/client-list.ts';
 import { isMarsadClientName } from '../../../servers/redis/wire/work-mark.ts';
 import type { EarlierRun, Reading } from '../../../steps/step.ts';
 import type { RunbookContext, StepContext } from '../../engine/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { canSentinelKeep } from '../sentinel-monitor/watched.ts';
 import { reachableSentinels, sentinelGroup, sentinelServerName } from '../sentinels/group.ts';
-import { clientsOfAclUser, readNodeAclStates, saveAclNode, type NodeAclState } from './acl-nodes.ts';
+import { clientsOfAclUser, readNodeAclStates, saveAclNode, type NodeAclState, isOfServers } from './acl-nodes.ts';
 import type en from './en.json';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
@@ -46,10 +46,7 @@ interface RotationData {
 /** The hash of the password that the servers were given. */
 export const SERVERS_PASSWORD = journalKey<string>('servers-password');
 
-const isSentinel = (line: string): boolean => clientField(line, 'name').startsWith('sentinel-');
-const isApplication = (line: string): boolean =>
-  !/[SM]/.test(clientField(line, 'flags')) && !isSentinel(line) && !isMarsadClientName(clientField(line, 'name'));
-const hostOf = (line: string): string => clientField(line, 'addr').replace(/:\d+$/, '');
+const isApplication = (client: ListedClient): boolean => !isOfServers(client) && !isMarsadClientName(client.name);
 const newestOf = (nodes: readonly NodeAclState[], user: string) => nodes[0]?.users.get(user)?.passwords.at(-1);
 
 export async function planRetirement(
@@ -62,7 +59,7 @@ export async function planRetirement(
   const replicas = nodes
     .filter(({ login }) => login.user === user && login.password !== null && login.password !== newest)
     .map(({ id, label }) => ({ id, label }));
-  const ofSentinels = (await clientsOfAclUser(context, nodes, user)).filter(isSentinel);
+  const ofSentinels = (await clientsOfAclUser(context, nodes, user)).filter(isSentinelClient);
   const group = ofSentinels.length > 0 && context.profile.redis?.sentinel ? await sentinelGroup(context) : null;
   const reached = group ? reachableSentinels(group).filter(({ opinion }) => opinion !== null) : [];
   const adding = [...earlier].filter(({ data }) => data.user === user && data.password === newest);
@@ -72,7 +69,7 @@ export async function planRetirement(
     master: group?.master ?? null,
     unreached: group
       ? group.sentinels.filter((each) => !reached.includes(each)).map(formatAddress)
-      : [...new Set(ofSentinels.map(hostOf))].toSorted(),
+      : [...new Set(ofSentinels.map(({ host }) => host))].toSorted(),
     addedMs: adding.length === 0 ? null : Math.min(...adding.map(({ state }) => state.run.startedMs)),
     origins: await readStartOrigins(context, replicas, 'masterauth'),
   };
@@ -95,9 +92,9 @@ export async function leftWithOldPassword(
   // Redis does not tell which password a client used. One that connected before the newest existed cannot have used that.
   const ageSeconds = (context.clock.now() - (addedMs ?? -Infinity)) / 1000;
   const older = (await clientsOfAclUser(context, nodes, user)).filter(
-    (line) => isApplication(line) && Number(clientField(line, 'age')) > ageSeconds + 1,
+    (client) => isApplication(client) && client.ageMs / 1000 > ageSeconds + 1,
   );
-  const names = new Set(older.map((line) => `${clientField(line, 'name')} ${hostOf(line)}`.trim()));
+  const names = new Set(older.map(({ name, host }) => `${name} ${host}`.trim()));
   if (names.size > 0) left.set('clients', text('left.clients', { user, clients: someOf([...names].toSorted(), 5) }));
 
   const isOwnUser = nodes.some(({ marsad }) => marsad === user);

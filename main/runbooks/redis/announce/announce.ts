@@ -25,6 +25,7 @@ import {
   type StartOrigins,
 } from '../nodes/lasting-change.ts';
 import type en from './en.json';
+import { parseClientList } from '../../../servers/redis/traffic/client-list.ts';
 
 const text = textsOf<typeof en>();
 
@@ -127,9 +128,9 @@ async function plan(
 /** The end of a tunnel is an address of this machine alone. */
 async function requireNotForwarded(context: RunbookContext, server: string): Promise<void> {
   const [client] = await redisOf(context).pipeline(unjoinedNodeId(server), [['CLIENT', 'INFO']]);
-  const own = / laddr=(\S+)/.exec(String(client))?.[1];
+  const own = parseClientList(client)[0]?.localAddress;
   const { host } = parseAddress(server);
-  if (own === undefined || (isIP(host) ? parseAddress(own).host === host : isLoopback(parseAddress(own).host))) return;
+  if (!own || (isIP(host) ? parseAddress(own).host === host : isLoopback(parseAddress(own).host))) return;
   throw appError('bad_request', 'redis.announce-forwarded', { server, own }, { details: { field: 'address' } });
 }
 

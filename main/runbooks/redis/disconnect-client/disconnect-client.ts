@@ -11,6 +11,7 @@ import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { findNode } from '../failover/plan.ts';
 import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 import type en from './en.json';
+import { parseClientList, type ListedClient } from '../../../servers/redis/traffic/client-list.ts';
 
 const text = textsOf<typeof en>();
 
@@ -99,33 +100,15 @@ export const redisDisconnectClientRunbook = defineRunbook({
   conclude: concludeWith('clients'),
 });
 
-interface FoundClient {
-  readonly id: string;
-  readonly address: string;
-  readonly name: string;
-  readonly flags: string;
-  readonly command: string;
-  readonly idleMs: number;
-}
-
 /** `id`: its id, or its address. */
-async function clientOn(context: RunbookContext, nodeId: string, id: string): Promise<FoundClient | null> {
-  const list = String(await redisOf(context).command(nodeId, ['CLIENT', 'LIST']));
-  const line = list.split('\n').find((each) => each.startsWith(`id=${id} `) || each.includes(` addr=${id} `));
-  if (line === undefined) return null;
-  const field = (name: string): string => new RegExp(`(?:^| )${name}=(\\S*)`).exec(line)?.[1] ?? '';
-  return {
-    id: field('id'),
-    address: field('addr'),
-    name: field('name'),
-    flags: field('flags'),
-    command: field('cmd').replace('|', ' '),
-    idleMs: Number(field('idle')) * 1000,
-  };
+async function clientOn(context: RunbookContext, nodeId: string, id: string): Promise<ListedClient | null> {
+  const clients = parseClientList(await redisOf(context).command(nodeId, ['CLIENT', 'LIST']));
+  const found = clients.find((client) => client.id === id || client.address === id);
+  return found ? { ...found, command: found.command.replace('|', ' ') } : null;
 }
 
 /** Finds the very client of the plan. A server that started again gives its number to another one. */
-async function same(context: RunbookContext, { node, client, address }: DisconnectData): Promise<FoundClient | null> {
+async function same(context: RunbookContext, { node, client, address }: DisconnectData): Promise<ListedClient | null> {
   const found = await clientOn(context, node.id, client);
   return found?.address === address ? found : null;
 }

@@ -13,6 +13,7 @@ import { commandsUnknownToNode } from '../parity/compare-access.ts';
 import { harmfulFinding, type ClientImpactFinding } from '../parity/findings.ts';
 import { readNodeConfigSnapshot } from '../parity/node-traits.ts';
 import { findingsUnlessUnreachable } from '../parity/parity.ts';
+import { isSentinelClient, parseClientList } from '../../../servers/redis/traffic/client-list.ts';
 
 const PROMOTION_RIGHTS = ['multi', 'slaveof', 'config|rewrite', 'client|kill', 'exec'];
 
@@ -60,8 +61,8 @@ async function deniedToSentinels(
     readNodeConfigSnapshot(context, replica),
     redisOf(context).pipeline(replica.id, [['CLIENT', 'LIST', 'TYPE', 'normal']]),
   ]);
-  const names = String(clients).matchAll(/ name=sentinel-.* user=(\S+)/g);
-  return [...new Set(Array.from(names, ([, name]) => name!))].flatMap((user) => {
+  const sentinels = parseClientList(clients).filter(isSentinelClient);
+  return [...new Set(sentinels.map(({ user }) => user))].flatMap((user) => {
     const rules = users?.get(user)?.rules;
     const denied = rules === undefined ? [] : PROMOTION_RIGHTS.filter((right) => !aclAllowsCommand(rules, right));
     return denied.length === 0

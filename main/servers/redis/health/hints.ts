@@ -2,14 +2,14 @@
 
 import { formatSlotRanges } from '../../../../shared/slots.ts';
 import type { ObservedNode } from '../reading/compose-reading.ts';
-import { infoFieldsWithPrefix, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
+import { numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
 import type { ClusterMap, ClusterMaps } from '../reading/peer-views.ts';
 import { classifyCommandSender } from '../traffic/own-traffic.ts';
-import { callsIn } from '../traffic/traffic-counters.ts';
 import { clocksOffIn } from '../../connect/server-clock.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { hintsOf, MAPS_DIFFER, type Hint } from '../../connect/traffic/traffic-watch.ts';
 import { isFragmented, isLargeBuffer, wasEmptiedBy } from './info-states.ts';
+import { callsIn, parseCommandStats } from '../traffic/command-stats.ts';
 
 /** In a larger cluster only problems lead to a probe, because comparing all nodes would delay every tick. */
 const MAX_NODES = 44;
@@ -47,17 +47,17 @@ function ownersIn(map: ClusterMap): string {
 /** How often it was sent CLUSTER SETSLOT, if it has ever taken in a key of a slot that it did not own. */
 export function slotChanges(info: RedisInfo): number {
   if (!info.has('cmdstat_restore-asking') && !info.has('cmdstat_asking')) return 0;
-  return Number(/calls=(\d+)/.exec(info.get('cmdstat_cluster|setslot') ?? '')?.[1] ?? 1);
+  return info.has('cmdstat_cluster|setslot') ? callsIn(info, 'cluster|setslot') : 1;
 }
 
 /** The time spent in commands of applications that are slow on average. */
 function slowSeconds(info: RedisInfo): number {
-  let micros = 0;
-  for (const [field, stat] of infoFieldsWithPrefix(info, 'cmdstat_')) {
-    const [, total, each] = /usec=(\d+),usec_per_call=(\d+)/.exec(stat) ?? [];
-    if (Number(each) >= SLOW_MICROS && classifyCommandSender(field.slice('cmdstat_'.length)) !== 'tools')
-      micros += Number(total);
-  }
+  const micros = parseCommandStats(info)
+    .filter(
+      (stat) =>
+        stat.calls > 0 && stat.micros >= SLOW_MICROS * stat.calls && classifyCommandSender(stat.name) !== 'tools',
+    )
+    .reduce((sum, stat) => sum + stat.micros, 0);
   return Math.floor(micros / 1e6);
 }
 

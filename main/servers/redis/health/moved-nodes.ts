@@ -21,6 +21,7 @@ import {
   type ClusterMap,
   type ClusterMaps,
 } from '../reading/peer-views.ts';
+import { parseClientList } from '../traffic/client-list.ts';
 
 interface MovedNodesOptions {
   readonly target: { readonly seeds: readonly string[] };
@@ -143,7 +144,7 @@ export class NodeAddressChangeFinder {
       const [nodes, client] = await connection.send(commands, { timeoutMs: SEED_TIMEOUT_MS });
       const lines = Buffer.isBuffer(nodes) ? parseClusterNodes(nodes.toString()) : [];
       const own = lines.find(({ isMyself }) => isMyself);
-      const localAddress = / laddr=(\S+)/.exec(String(client))?.[1] ?? formatAddress(seed);
+      const localAddress = parseClientList(client)[0]?.localAddress || formatAddress(seed);
       if (own) this.#answers.push({ seed, localAddress, own, map: new Map(lines.map((line) => [line.id, line])) });
     } finally {
       await connection.close();

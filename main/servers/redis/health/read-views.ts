@@ -20,6 +20,7 @@ import { slotChanges } from './hints.ts';
 import { errorIdOf } from '../../../../shared/errors/kinds.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import { QueueMeter } from './queue-lengths.ts';
+import { isReplicationLink, isSentinelClient, parseClientList, type ListedClient } from '../traffic/client-list.ts';
 
 interface Answer {
   readonly view: RedisServerView;
@@ -29,7 +30,7 @@ interface Answer {
 
 const TIMEOUT = { timeoutMs: SERVER_DOWN_AFTER_MS } as const;
 const MAX_SENDERS = 50;
-const IDLE_SECONDS = 5;
+const IDLE_MS = 5000;
 const SETTINGS = [
   '*-announce-*',
   'dir',
@@ -114,7 +115,8 @@ async function readDetails(address: string, info: RedisInfo, ask: Ask): Promise<
     masterauth,
     ...settings
   } = Object.fromEntries(pairs.flatMap((reply) => [...replyFields(reply)]));
-  const [map, clients] = [parseClusterNodes(String(nodes)), applicationClients(String(list))];
+  const [map, listed] = [parseClusterNodes(String(nodes)), parseClientList(list)];
+  const clients = listed.filter(isApplication);
   const known = Array.isArray(users) ? parseAclList(users.map(String)) : undefined;
   return {
     view: {
@@ -123,13 +125,16 @@ async function readDetails(address: string, info: RedisInfo, ask: Ask): Promise<
       info: Object.fromEntries(info),
       settings,
       map,
-      listensAt: / laddr=(\S+) .* name=marsad.* cmd=client/.exec(String(list))?.[1],
+      listensAt:
+        listed.find((client) => isMarsad(client) && client.command.startsWith('client'))?.localAddress || undefined,
       ...summariseClients(clients),
       ...findDroppedSubscriber(clients, info, settings['client-output-buffer-limit']),
       slowCommands: slowCommandsIn(slow, Number(info.get('server_time_usec')) / 1000, clients),
       ...(Array.isArray(commands) && { missingCommands: PROMOTION_COMMANDS.filter((_, place) => !commands[place]) }),
       senders: sendersAmong(clients),
-      recentCommands: [...new Set(clients.flatMap(({ cmd, idle }) => (Number(idle) < 60 ? cmd.toUpperCase() : [])))],
+      recentCommands: [
+        ...new Set(clients.flatMap(({ command, idleMs }) => (idleMs < 60_000 ? command.toUpperCase() : []))),
+      ],
     },
     login: masterauth === undefined ? undefined : toReplicationLogin(masteruser, masterauth),
     users: known,
@@ -151,54 +156,43 @@ async function countStrayKeys(ask: Ask, slots: readonly number[]): Promise<numbe
   return counts.reduce<number>((sum, count) => sum + Number(count), 0);
 }
 
-type Client = Readonly<
-  Record<'id' | 'addr' | 'name' | 'flags' | 'cmd' | 'idle' | 'age' | 'tot-mem' | 'sub' | 'psub' | 'ssub', string>
->;
-
-function applicationClients(list: string): readonly Client[] {
-  return list
-    .split('\n')
-    .filter((line) => line.startsWith('id='))
-    .map((line) => Object.fromEntries(line.split(' ').map((pair) => pair.split('=', 2))) as Client)
-    .filter(({ flags, name }) => !/[MS]/.test(flags) && !/^(?:marsad|sentinel-)/.test(name));
-}
+const isMarsad = ({ name }: ListedClient): boolean => name.startsWith('marsad');
+const isApplication = (client: ListedClient): boolean =>
+  !isReplicationLink(client) && !isSentinelClient(client) && !isMarsad(client);
 
 /** The totals say that it has happened again and again, and the age of the newest subscriber that it still does. */
 function findDroppedSubscriber(
-  clients: readonly Client[],
+  clients: readonly ListedClient[],
   info: RedisInfo,
   limit: string | undefined,
 ): Pick<RedisServerView, 'droppedSubscriber'> {
-  const heldBy = ({ sub, psub, ssub = '0' }: Client): number => Number(sub) + Number(psub) + Number(ssub);
-  const [last] = clients.filter((client) => heldBy(client) > 0).toSorted((a, b) => Number(a.age) - Number(b.age));
+  const [last] = clients.filter((client) => client.subscriptions > 0).toSorted((a, b) => a.ageMs - b.ageMs);
   if (last === undefined) return {};
-  const newest = last.addr.replace(/:\d+$/, '') + (last.name && ` (${last.name})`);
-  const held = clients.reduce((sum, client) => sum + heldBy(client), 0);
+  const newest = last.host + (last.name && ` (${last.name})`);
+  const held = clients.reduce((sum, client) => sum + client.subscriptions, 0);
   const { hardBytes, leastBytes } = subscriberLimit(limit);
   const seconds = secondsBetweenDrops(countsOf(countersIn(info)), held, leastBytes);
-  if (seconds === null || Number(last.age) > 2 * seconds) return {};
+  if (seconds === null || last.ageMs > 2000 * seconds) return {};
   return { droppedSubscriber: { client: newest, limitBytes: hardBytes === Infinity ? leastBytes : hardBytes } };
 }
 
-function summariseClients(clients: readonly Client[]): Pick<RedisServerView, 'largestClient' | 'idleClients'> {
-  const bytesOf = (client: Client): number => Number(client['tot-mem']) || 0;
+function summariseClients(clients: readonly ListedClient[]): Pick<RedisServerView, 'largestClient' | 'idleClients'> {
+  const bytesOf = (client: ListedClient): number => client.bytes ?? 0;
   const [largest] = clients.toSorted((a, b) => bytesOf(b) - bytesOf(a));
-  const idle = clients.filter((client) => client.flags === 'N' && Number(client.idle) >= IDLE_SECONDS);
-  const [most] = [...Map.groupBy(idle, ({ addr }) => addr.replace(/:\d+$/, ''))].toSorted(
-    (a, b) => b[1].length - a[1].length,
-  );
+  const idle = clients.filter((client) => client.flags === 'N' && client.idleMs >= IDLE_MS);
+  const [most] = [...Map.groupBy(idle, ({ host }) => host)].toSorted((a, b) => b[1].length - a[1].length);
   return {
     ...(largest && {
-      largestClient: { id: largest.id, address: largest.addr, command: largest.cmd, bytes: bytesOf(largest) },
+      largestClient: { id: largest.id, address: largest.address, command: largest.command, bytes: bytesOf(largest) },
     }),
     ...(most && { idleClients: { host: most[0], count: most[1].length } }),
   };
 }
 
-function sendersAmong(clients: readonly Client[]): NonNullable<RedisServerView['senders']> {
-  const senders = clients.map(({ addr, name, cmd }) => ({
-    name: addr.replace(/:\d+$/, '') + (name ? ` (${name})` : ''),
-    command: cmd.replace('|', ' ').toUpperCase(),
+function sendersAmong(clients: readonly ListedClient[]): NonNullable<RedisServerView['senders']> {
+  const senders = clients.map(({ host, name, command }) => ({
+    name: host + (name ? ` (${name})` : ''),
+    command: command.replace('|', ' ').toUpperCase(),
   }));
   return [...Map.groupBy(senders, ({ name, command }) => `${name} ${command}`).values()]
     .toSorted((a, b) => b.length - a.length)
@@ -209,13 +203,13 @@ function sendersAmong(clients: readonly Client[]): NonNullable<RedisServerView['
 function slowCommandsIn(
   log: RedisBufferReply | undefined,
   nowMs: number,
-  clients: readonly Client[],
+  clients: readonly ListedClient[],
 ): LoggedSlowCommand[] {
   return (Array.isArray(log) ? log : []).flatMap((entry) => {
     const [, at, micros, words, from, clientName] = Array.isArray(entry) ? entry : [];
     const [name, client] = [String(Array.isArray(words) ? words[0] : ''), String(from)];
     if (String(clientName).startsWith('marsad') || classifyCommandSender(name.toLowerCase()) === 'tools') return [];
-    const clientId = clients.find(({ addr }) => addr === client)?.id;
+    const clientId = clients.find(({ address }) => address === client)?.id;
     return {
       name: name.toUpperCase(),
       ageMs: nowMs - Number(at) * 1000,

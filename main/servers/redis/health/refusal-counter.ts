@@ -3,6 +3,7 @@
 
 import type { RedisClientRejection } from '../../../../shared/model/redis.ts';
 import { infoFieldsWithPrefix, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
+import { parseCommandStats } from '../traffic/command-stats.ts';
 
 /** Redirections. The server counts them as rejected calls, and clients follow them. */
 const REDIRECTIONS = ['MOVED', 'ASK', 'REDIRECT', 'TRYAGAIN', 'CROSSSLOT'];
@@ -54,7 +55,7 @@ export function parseErrorStats(info: RedisInfo): Map<string, number> {
 }
 
 export function parseRejectedCalls(commandStats: RedisInfo): Counts {
-  return countsIn(commandStats, 'cmdstat_', /rejected_calls=(\d+)/);
+  return new Map(parseCommandStats(commandStats).flatMap(({ name, rejected }) => (rejected ? [[name, rejected]] : [])));
 }
 
 /** True for the codes that are certainly refusals, as `parseErrorStats` names them. */

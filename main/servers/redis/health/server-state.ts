@@ -3,6 +3,7 @@
 
 import type { RedisClientRejection } from '../../../../shared/model/redis.ts';
 import { totalKeyspaceCounts, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
+import { parseClientList } from '../traffic/client-list.ts';
 
 /** Replies of CONFIG GET. A setting that could not be read is absent. */
 export type NodeSettings = ReadonlyMap<string, string>;
@@ -56,10 +57,9 @@ const BLOCKING =
 
 /** True if CLIENT LIST shows a client that waits in a command which never blocks. Only a pause does that. */
 export function hasPausedClient(clientList: string): boolean {
-  return clientList.split('\n').some((client) => {
-    const command = / cmd=(\S+)/.exec(client)?.[1];
-    return / flags=\w*b/.test(client) && command !== undefined && !BLOCKING.test(command);
-  });
+  return parseClientList(clientList).some(
+    ({ flags, command }) => flags.includes('b') && command !== '' && !BLOCKING.test(command),
+  );
 }
 
 /** FAILOVER pauses writes until a replica has caught up. Without a TIMEOUT it waits for ever. */

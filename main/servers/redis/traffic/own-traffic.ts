@@ -10,8 +10,9 @@ import {
   SHARED_NON_LOOKUP_COMMANDS,
   OWN_TRAFFIC_MARKER_COMMAND,
 } from '../wire/work-mark.ts';
-import { infoFieldsWithPrefix, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
+import { numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
 import { DATA_CHANGE_MARKERS } from '../../connect/traffic/data-tally.ts';
+import { parseCommandStats, callsIn } from './command-stats.ts';
 
 /** Commands by what they tell of their sender. A subcommand belongs to its container unless it is named. */
 const GROUPS = {
@@ -66,9 +67,6 @@ export function classifyCommandSender(name: string): RedisCommandStats['sender']
   return group === 'sharedLookup' || group === 'sharedOther' ? 'both' : 'tools';
 }
 
-const STAT = 'cmdstat_';
-const callsIn = (stat = ''): number => Number.parseInt(stat.slice('calls='.length), 10) || 0;
-
 /** Up to this share of an interval's lookups, those of Marsad do not spoil it. */
 const NEGLIGIBLE_SHARE = 0.01;
 /** So many marks between two readings may be another monitor that asks for the number of keys. */
@@ -88,10 +86,10 @@ function countersOf(info: RedisInfo): Counters | null {
   const [hits, misses] = [numericInfoField(info, 'keyspace_hits'), numericInfoField(info, 'keyspace_misses')];
   if (commands === null || hits === null || misses === null) return null;
   let calls: Calls | null = null;
-  for (const [field, stat] of infoFieldsWithPrefix(info, STAT)) {
-    const group = groupOf(field.slice(STAT.length));
+  for (const stat of parseCommandStats(info)) {
+    const group = groupOf(stat.name);
     calls ??= { ...NO_CALLS };
-    if (group !== undefined) calls[group] += callsIn(stat);
+    if (group !== undefined) calls[group] += stat.calls;
   }
   return { commands, hits, misses, calls };
 }
@@ -133,8 +131,8 @@ export function hitsAndMissesBetween(before: RedisInfo, after: RedisInfo): Keysp
 
 /** Earlier releases and cluster clients send READONLY and CLUSTER to any server, and one outside a cluster answers with ERR. */
 export function marsadCausedErrorCount(info: RedisInfo): number {
-  const stats = ['readonly', 'cluster'].flatMap((name) => infoFieldsWithPrefix(info, STAT + name));
-  return stats.reduce((sum, [, stat]) => sum + Number(/failed_calls=(\d+)/.exec(stat)?.[1] ?? 0), 0);
+  const stats = ['readonly', 'cluster'].flatMap((name) => parseCommandStats(info, name));
+  return stats.reduce((sum, { failed }) => sum + (failed ?? 0), 0);
 }
 
 /** Marsad asks for about so many keys with one SCAN, and moves at most so many with one MIGRATE. */
@@ -150,7 +148,7 @@ const LENGTHS_PER_SCAN = 20;
 export function hitsAndMissesSinceStart(info: RedisInfo): KeyspaceHitsAndMisses & { readonly doubtful: number } {
   const { hits = 0, misses = 0, calls = null } = countersOf(info) ?? {};
   const { mark, size, inspection, restore, migrate } = calls ?? NO_CALLS;
-  const callsOf = (name: string): number => callsIn(info.get(STAT + name));
+  const callsOf = (name: string): number => callsIn(info, name);
   // Applications send TYPE and PTTL, too. Marsad sends no more of them than it has measured, listed, dumped or restored keys.
   const listed = size + callsOf('scan') * KEYS_PER_CALL;
   const types = Math.min(callsOf('type'), listed);

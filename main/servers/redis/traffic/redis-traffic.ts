@@ -15,8 +15,9 @@ import {
 import type { NodePollResult } from '../reading/node-watch.ts';
 import { numericInfoField, totalKeyspaceCounts, type RedisInfo } from '../reading/parse-info.ts';
 import { DroppedSubscriberCounter, subscriberLimit } from './dropped-subscribers.ts';
-import { callsIn, countersIn, flushesIn, subscriptionsIn } from './traffic-counters.ts';
+import { countersIn, flushesIn, subscriptionsIn } from './traffic-counters.ts';
 import { hotShard, NODE_RULES } from './traffic-symptoms.ts';
+import { callsIn } from './command-stats.ts';
 
 /** From here on the nodes take turns, because parsing the statistics of every command would delay each poll. */
 const MANY_NODES = 200;

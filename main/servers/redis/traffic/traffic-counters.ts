@@ -2,15 +2,10 @@
 
 import { EVER_FAILED, REFUSALS, type Counters } from '../../connect/traffic/traffic-watch.ts';
 import { isMonitoringCommand, parseErrorStats, refusalsAndEvictionsIn } from '../health/refusal-counter.ts';
-import {
-  closedConnectionsIn,
-  infoFieldsWithPrefix,
-  numericInfoField,
-  totalKeyspaceCounts,
-  type RedisInfo,
-} from '../reading/parse-info.ts';
+import { closedConnectionsIn, numericInfoField, totalKeyspaceCounts, type RedisInfo } from '../reading/parse-info.ts';
 import { OWN_TRAFFIC_MARKER_COMMAND } from '../wire/work-mark.ts';
 import { classifyCommandSender } from './own-traffic.ts';
+import { callsIn, parseCommandStats } from './command-stats.ts';
 
 /** Each successful call of these counts as at least one change. */
 export const CERTAIN_WRITES = [
@@ -43,9 +38,6 @@ function isOfApplications(command: string): boolean {
   );
 }
 
-export const callsIn = (info: RedisInfo, command: string): number =>
-  Number(/^calls=(\d+)/.exec(info.get(`cmdstat_${command}`) ?? '')?.[1] ?? 0);
-
 export const flushesIn = (info: RedisInfo): number => callsIn(info, 'flushall') + callsIn(info, 'flushdb');
 
 export const subscriptionsIn = (info: RedisInfo): number =>
@@ -67,11 +59,8 @@ export function countersIn(info: RedisInfo, { source, idleTimeoutSeconds = 0 }: 
   const counters = new Map<string, number>();
   const add = (name: string, count: number): unknown => counters.set(name, (counters.get(name) ?? 0) + count);
   const figure = (field: string): number => numericInfoField(info, field) ?? 0;
-  for (const [field, stat] of infoFieldsWithPrefix(info, 'cmdstat_')) {
-    const command = field.slice('cmdstat_'.length);
-    const [calls = 0, micros = 0, , rejected = 0, failed = 0] = stat
-      .split(',')
-      .map((pair) => Number(pair.split('=')[1]));
+  for (const { name: command, calls, micros, ...stat } of parseCommandStats(info)) {
+    const [rejected, failed] = [stat.rejected ?? 0, stat.failed ?? 0];
     add('attributed', rejected + failed);
     if (command.toUpperCase() === OWN_TRAFFIC_MARKER_COMMAND) add('own', calls);
     if (!isOfApplications(command)) continue;

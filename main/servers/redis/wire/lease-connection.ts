@@ -7,6 +7,7 @@ import { isRedisError, timeoutError, toRedisError } from '../errors.ts';
 import { withTimeout } from '../../../kit/within-time.ts';
 import { openRedisClient, type RedisClientSettings } from './open-client.ts';
 import type { LeaseConnection, LeaseConnectionOptions, NamedClient, RedisEndpoint } from '../redis-access.ts';
+import { parseClientList } from '../traffic/client-list.ts';
 
 export async function openLeaseConnection(
   endpoint: RedisEndpoint,
@@ -73,14 +74,5 @@ async function claim(redis: Redis, name: string) {
 
 /** Those with a name. A name holds no blank, so the fields are apart by blanks. */
 export function parseNamedClients(list: string): readonly NamedClient[] {
-  return list.split('\n').flatMap((line) => {
-    const fields = new Map(line.split(' ').map((field) => splitOnce(field)));
-    const [id, name] = [fields.get('id') ?? '', fields.get('name') ?? ''];
-    return id === '' || name === '' ? [] : [{ id, name, idleMs: Number(fields.get('idle') ?? 0) * 1000 }];
-  });
-}
-
-function splitOnce(field: string): [string, string] {
-  const at = field.indexOf('=');
-  return at < 0 ? [field, ''] : [field.slice(0, at), field.slice(at + 1)];
+  return parseClientList(list).flatMap(({ id, name, idleMs }) => (name === '' ? [] : [{ id, name, idleMs }]));
 }

@@ -22,6 +22,7 @@ import { MONGO_INSPECT_READ_OPTIONS } from '../../../../features/ask-members.ts'
 import { queryEachRedisNode } from '../../../../features/redis-insight/each-node.ts';
 import { queryEachServer } from '../../../../kit/few-at-a-time.ts';
 import { combineVerdicts, pointUnknown, type ScorecardContext } from '../point.ts';
+import { parseCommandStats } from '../../../../servers/redis/traffic/command-stats.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -142,17 +143,15 @@ export function mongoTraffic({ answered }: ScorecardServerReplies<MongoMember, D
 
 /** What consoles, Sentinels and replicas send while no application is there, and what Marsad sends to scan, move and restore keys. */
 const WATCHING =
-  /^cmdstat_(acl|asking|auth|client|cluster|command|config|dbsize|dump|exists|hello|info|latency|memory|migrate|object|pexpire|pexpireat|pexpiretime|ping|psync|pttl|publish|readonly|replconf|restore|role|scan|select|slowlog|subscribe|time|type|unlink)\b/;
-
-/** `commands`: matches the names of lines such as `cmdstat_get`. */
-function callsIn(info: RedisInfo, commands: (name: string) => boolean): number {
-  const lines = [...info].filter(([name]) => name.startsWith('cmdstat_') && commands(name));
-  return sum(lines.map(([, figures]) => Number(/^calls=(\d+)/.exec(figures)?.[1] ?? 0)));
-}
+  /^(acl|asking|auth|client|cluster|command|config|dbsize|dump|exists|hello|info|latency|memory|migrate|object|pexpire|pexpireat|pexpiretime|ping|psync|pttl|publish|readonly|replconf|restore|role|scan|select|slowlog|subscribe|time|type|unlink)\b/;
 
 export function redisTraffic({ answered }: ScorecardServerReplies<RedisNode, RedisInfo>): ApplicationTraffic {
   return {
-    operations: sum(answered.map(({ answer }) => callsIn(answer, (name) => !WATCHING.test(name)))),
+    operations: sum(
+      answered
+        .flatMap(({ answer }) => parseCommandStats(answer))
+        .map(({ name, calls }) => (WATCHING.test(name) ? 0 : calls)),
+    ),
     spanMs: Math.min(...answered.map(({ answer }) => (figureIn(answer, 'uptime_in_seconds') ?? 0) * 1000)),
   };
 }

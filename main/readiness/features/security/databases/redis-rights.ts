@@ -3,6 +3,7 @@
 import { splitAclRules } from '../../../../servers/redis/acl/acl-rules.ts';
 import type { AclUser } from '../../../../servers/redis/acl/acl-user.ts';
 import type { RedisCommandInfo } from '../../../../servers/redis/guard.ts';
+import { isReplicationLink, isSentinelClient, parseClientList } from '../../../../servers/redis/traffic/client-list.ts';
 
 /** Each empties the server, stops it, blocks it, or takes it over. */
 export const DANGEROUS_REDIS_COMMANDS = [
@@ -26,10 +27,9 @@ export function canAclUserRun({ isOn, words }: AclUser, command: string, info: R
 
 /** The users of CLIENT LIST, but for replication, Sentinels, consoles, and people at a prompt. */
 export function applicationUsersInClientList(list: string): ReadonlySet<string> {
-  const users = list.split('\n').flatMap((line) => {
-    const field = (name: string): string => new RegExp(`(?:^| )${name}=(\\S*)`).exec(line)?.[1] ?? '';
-    const isOwn = /[SM]/.test(field('flags')) || /^(?:sentinel-|marsad)/.test(field('name'));
-    return isOwn || field('lib-name').endsWith('-cli') || field('user') === '' ? [] : [field('user')];
+  const users = parseClientList(list).flatMap((client) => {
+    const isOwn = isReplicationLink(client) || isSentinelClient(client) || client.name.startsWith('marsad');
+    return isOwn || client.library.endsWith('-cli') || client.user === '' ? [] : [client.user];
   });
   return new Set(users);
 }
