@@ -92,7 +92,9 @@ export function concludeWith<Data>(
 ): (data: Data, run: EndedRun) => RunConclusion | undefined {
   return (data, run) => {
     const { status, findings } = judgeRun(run);
-    if (status !== 'done' || findings.length > 0) return undefined;
+    // A precondition without evidence does not make the verified result untrue. The run still names it.
+    const hasFallenShort = findings.some(({ id, kind }) => kind !== 'check' || run.steps[id]?.verdict !== 'unproven');
+    if (status !== 'done' || hasFallenShort) return undefined;
     const { title, steps, parameters } = run.plan;
     const values = { ...title.values };
     if (figure !== undefined) {

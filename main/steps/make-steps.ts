@@ -29,6 +29,9 @@ export const failedCheckFromErrorKey = (
   ...why: Parameters<typeof appError> extends [unknown, ...infer Rest] ? Rest : never
 ): Reading => failedCheckResult(appError('blocked', ...why));
 
+/** A check that lacks its evidence. It does not block, and shows no tick. `missing` says what was not read, and what would settle it. */
+export const unprovenCheck = (missing: Text): Reading => ({ ok: true, verdict: 'unproven', text: missing });
+
 export function checkStep<Context = ServerContext>(
   id: string,
   title: Text,

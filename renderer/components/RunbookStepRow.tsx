@@ -6,8 +6,10 @@ import type { RunStep } from '../../shared/model/run.ts';
 import { COLOUR_TONE_CLASSES, type ColourTone } from './Health.tsx';
 import { ProgressBar } from './ProgressIndicator.tsx';
 
-/** `waiting`: the run waits here for an answer. `unmet`: it only reports, and what it found is not well. */
-export type StepDisplayStatus = RunStep['status'] | 'waiting' | 'unmet';
+/** `waiting`: the run waits here for an answer. `unmet`: it only reports, and what it found is not well. `unproven`: it lacks its evidence. */
+export type StepDisplayStatus = RunStep['status'] | 'waiting' | 'unmet' | 'unproven';
+
+const QUESTION_MARK = 'M8 8.2c.2-1 1-1.6 2-1.6 1.2 0 2.1.8 2.1 1.8 0 1.5-2 1.5-2.1 3m0 1.9v.01';
 
 const SIGNS: Readonly<Record<StepDisplayStatus, { readonly tone: ColourTone; readonly path?: string }>> = {
   pending: { tone: 'plain' },
@@ -18,7 +20,8 @@ const SIGNS: Readonly<Record<StepDisplayStatus, { readonly tone: ColourTone; rea
   failed: { tone: 'critical', path: 'm7.2 7.2 5.6 5.6m0-5.6-5.6 5.6' },
   skipped: { tone: 'plain', path: 'M7 10h6' },
   'not-done': { tone: 'plain' },
-  unknown: { tone: 'attention', path: 'M8 8.2c.2-1 1-1.6 2-1.6 1.2 0 2.1.8 2.1 1.8 0 1.5-2 1.5-2.1 3m0 1.9v.01' },
+  unknown: { tone: 'attention', path: QUESTION_MARK },
+  unproven: { tone: 'attention', path: QUESTION_MARK },
 };
 
 /** The sign of a step: a shape of its own for every status, so that colour is never alone. The word stands beside it. */

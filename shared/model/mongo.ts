@@ -55,7 +55,7 @@ export interface MongoMember {
   readonly state: string;
   readonly health: Health;
   readonly presence: 'live' | 'late' | 'down' | 'gone';
-  /** In the state of the fleet: since when it is live, or when it last was. */
+  /** In the state of the fleet: since when it is live, or when it last was. 0: this console has never seen it. */
   readonly lastSeenMs: number;
   /** It went down and was not read live since, whatever its presence is now. */
   readonly isMissed?: true;

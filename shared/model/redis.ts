@@ -127,7 +127,7 @@ export interface RedisNode {
   readonly presence: 'live' | 'late' | 'unread' | 'down' | 'gone';
   /** Null while it is live, and where no other node could be asked. */
   readonly peers: PeerReachabilityReport | null;
-  /** Since when it is live, or when it last was. */
+  /** Since when it is live, or when it last was. 0: this console has never seen it. */
   readonly lastSeenMs: number;
   /** It went down and was not read live since, whatever its presence is now. */
   readonly isMissed?: true;

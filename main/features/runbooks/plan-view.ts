@@ -18,7 +18,8 @@ export const planJsonHelp = (): string => `
   database (0, 1, … | "all" | null)
   changes[]: where, now, after, seen (${t('json.seen')})
   steps[]: id, kind ("check" | "act" | "verify" | "manual"), title, commands[]: {where, command},
-           reading: null or {ok, text}, offers[]: {label, command},
+           reading: null or {ok, verdict ("met" | "unmet" | "unproven"), text},
+           offers[]: {label, command},
            cancellable, phase, why, how, worked, otherwise (${t('json.nullable')}),
            answers[]: {value, label, outcome}, limitMs, tries (${t('json.nullable')})
   needsApproval, from (or null)
@@ -63,7 +64,10 @@ export function planView(plan: Plan, { texts }: Pick<RunbookInfo, 'texts'>) {
       kind,
       title: words(title),
       commands,
-      reading: reading === undefined ? null : { ok: reading.ok, text: words(reading.text) },
+      reading:
+        reading === undefined
+          ? null
+          : { ok: reading.ok, verdict: reading.ok ? (reading.verdict ?? 'met') : 'unmet', text: words(reading.text) },
       offers: runbookOfferViews(reading?.offers ?? [], plan.profileId, words),
       cancellable,
       phase: maybe(phase),
@@ -124,11 +128,12 @@ function connectionLine({ target: name, database }: PlanView): string {
 }
 
 const READING_INDENT = ' '.repeat(10);
+const VERDICT_SIGNS = { met: ['green', '✓'], unmet: ['yellow', '!'], unproven: ['yellow', '?'] } as const;
 
 function stepLines({ kind, title, commands, reading, offers }: PlanView['steps'][number]): string[] {
+  const [style, sign] = reading?.ok ? VERDICT_SIGNS[reading.verdict] : (['red', '✗'] as const);
+  const mark = reading === null ? '' : styleTerminalText(style, `  ${sign}`);
   const hasMarks = /^✗/m.test(reading?.text ?? '');
-  const passed = hasMarks ? styleTerminalText('yellow', '  !') : styleTerminalText('green', '  ✓');
-  const mark = reading === null ? '' : reading.ok ? passed : styleTerminalText('red', '  ✗');
   // Lines with marks of their own stand below the one of the step.
   const text = reading === null ? '' : `${hasMarks ? '\n' : ' '}${reading.text}`;
   return [

@@ -12,7 +12,7 @@ import type { AppSession } from '../../terminal/session.ts';
 import { canPromptUser } from '../../terminal/terminal.ts';
 import { appError } from '../../kit/app-error.ts';
 import { runbookTranslator, spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { isStepUnmet } from '../../../shared/model/runs/verdict.ts';
+import { shownStepStatus } from '../../../shared/model/runs/verdict.ts';
 import { roundedAge } from '../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -107,9 +107,10 @@ export function followRun(
 }
 
 /** Of steps that have ended. */
-const STATUS_STYLES: Readonly<Partial<Record<RunStep['status'] | 'unmet', TerminalStyle>>> = {
+const STATUS_STYLES: Readonly<Partial<Record<RunStep['status'] | 'unmet' | 'unproven', TerminalStyle>>> = {
   done: 'green',
   unmet: 'yellow',
+  unproven: 'yellow',
   failed: 'red',
   skipped: 'dim',
   'not-done': 'yellow',
@@ -144,7 +145,7 @@ function createStepTeller(
     const titles = new Map(plan.steps.map(({ id, title }) => [id, escapeMessageForTerminal(say(title))]));
     for (const step of Object.values(steps).sort((a, b) => a.index - b.index)) {
       const title = titles.get(step.id) ?? step.id;
-      const status = isStepUnmet(step) ? 'unmet' : step.status;
+      const status = shownStepStatus(step);
       const colour = STATUS_STYLES[status];
       if (colour && reported.get(step.id) !== step.status) {
         reported.set(step.id, step.status);
@@ -166,7 +167,7 @@ function createStepTeller(
 }
 
 /** In a column of its own. */
-function statusWord(status: RunStep['status'] | 'unmet'): string {
+function statusWord(status: keyof typeof STATUS_STYLES): string {
   return t(`status.${status}`).padEnd(8);
 }
 

@@ -1,7 +1,7 @@
 // A run in words: as JSON with stable keys, and as lines for people.
 
 import { type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
-import { isStepUnmet, judgeRun } from '../../../shared/model/runs/verdict.ts';
+import { isStepUnmet, judgeRun, shownStepStatus } from '../../../shared/model/runs/verdict.ts';
 import { formatCliBytes, formatCliCount, formatCliDuration } from '../../terminal/figures.ts';
 import { formatRunbookOffer, runbookOfferViews } from '../../terminal/parameters.ts';
 import { escapeForTerminal, escapeLinesForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
@@ -22,7 +22,8 @@ export const runJsonHelp = (): string => `
   runId, runbookId, profileId, title, startedMs, endedMs, tookMs, operator, reason, planHash, dryRun, approvedBy (or null),
   status ("running" | "waiting" | "paused" | "done" | "incomplete" | "blocked" | "failed" | "cancelled" | "stopped" | "interrupted"),
   waitingFor: ${t('json.waitingFor')}
-  steps[]: id, title, status, isUnmet, startedMs, endedMs, attempt, reading (or null), answer: null or {value, note, by},
+  steps[]: id, title, status, isUnmet, isUnproven, startedMs, endedMs, attempt,
+           reading (or null), answer: null or {value, note, by},
            foreseen[]: where, now, after (${t('json.foreseen')})
   measures[]: name, label, value, unit ("ms" | "bytes" | "count")
   missing[]: ${t('json.missing')}
@@ -71,6 +72,7 @@ export function runView(
         title: titles.get(id) ?? id,
         status,
         isUnmet: isStepUnmet({ status, verdict }),
+        isUnproven: shownStepStatus({ status, verdict }) === 'unproven',
         startedMs,
         endedMs,
         attempt,
@@ -158,8 +160,8 @@ export function formatRunDetails(view: RunResult): string[] {
     ...formatSection(
       t('steps'),
       view.steps.map(
-        ({ status, isUnmet, title, reading, answer }) =>
-          `${t(`status.${isUnmet ? 'unmet' : status}`).padEnd(8)}  ${escapeMessageForTerminal(title)}${reading === null ? '' : `  ${escapeLinesForTerminal(reading, READING_INDENT)}`}${answer === null ? '' : `  ${escapeForTerminal(`${answer.by}: ${answer.value} ${answer.note}`)}`}`,
+        ({ status, isUnmet, isUnproven, title, reading, answer }) =>
+          `${t(`status.${isUnproven ? 'unproven' : isUnmet ? 'unmet' : status}`).padEnd(8)}  ${escapeMessageForTerminal(title)}${reading === null ? '' : `  ${escapeLinesForTerminal(reading, READING_INDENT)}`}${answer === null ? '' : `  ${escapeForTerminal(`${answer.by}: ${answer.value} ${answer.note}`)}`}`,
       ),
     ),
     ...formatSection(

@@ -86,6 +86,8 @@ export interface Affected {
   readonly unread: readonly string[];
   /** A queue may be among the keys that were not read. */
   readonly isPartial: boolean;
+  /** The change reaches data outside `groups`, whose use nobody has watched. Absent in the journals of older releases. */
+  readonly isUnwatched?: boolean;
 }
 
 /** What a run has found just before its change. */

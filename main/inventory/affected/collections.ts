@@ -54,6 +54,7 @@ export function readAffectedCollections(context: ServerContext, change: Collecti
       streams: streamsOn(inventory, change.namespaces),
       spoilsTokens: change.isRecovery === true || (hasHadStreams && !isAnyOpen),
       unread: used === null ? ['top'] : [],
+      isUnwatched: change.namespaces.some((namespace) => !groups.some(({ members }) => members.includes(namespace))),
     };
   });
 }
@@ -122,7 +123,8 @@ async function watchUse(
   for (const endMs = performance.now() + watchMs; first;) {
     await systemClock.sleep(LOOK_EVERY_MS, signal);
     const now = await counts();
-    const used = groups.filter((_, index) => now?.[index] !== first[index]);
+    if (now === undefined) break;
+    const used = groups.filter((_, index) => now[index] !== first[index]);
     if (used.length === groups.length || performance.now() >= endMs) return new Set(used);
   }
   return null;

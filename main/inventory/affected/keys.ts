@@ -48,7 +48,8 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
       own.some(({ name }) => isChosen(name, database) && groupOf(database, name)),
     );
     const clients = () => readInventory(context, { depth: 'applications', systems: ['redis'] });
-    if (!isAnyQueue && !((await mayHideQueue(old)) && hasApplications(await clients()))) return { isPartial };
+    if (!isAnyQueue && !((await mayHideQueue(old)) && hasApplications(await clients())))
+      return { isPartial, isUnwatched: true };
   }
   for (let watchMs = 0; ; watchMs = watchMs === 0 ? FIRST_WATCH_MS : LONGEST_POLL_MS) {
     const keys = new Map(old);
@@ -72,7 +73,14 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
     const isRefused = inventory.gaps.some(({ command }) => command === 'MONITOR');
     const mayWatch = needsWorkersStopped(change) && hasApplications(inventory) && !isRefused;
     if (isUnsure && mayWatch && watchMs < LONGEST_POLL_MS) continue;
-    return { groups: [...groups, ...partedGroups(inventory, change)], isPartial, unread: unreadOf(inventory, groups) };
+    const queueOf = keyGroupFinder(groups);
+    const isUnwatched =
+      groups.length === 0 ||
+      [...changed].some(([database, own]) =>
+        own.some(({ name }) => isChosen(name, database) && !queueOf(database, name)),
+      );
+    const unread = unreadOf(inventory, groups);
+    return { groups: [...groups, ...partedGroups(inventory, change)], isPartial, isUnwatched, unread };
   }
 }
 

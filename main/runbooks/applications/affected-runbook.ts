@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { AppError } from '../../../shared/errors.ts';
 import { applicationNotesKey } from '../../../shared/model/runs/conclusion.ts';
-import { inBothLanguages, textsOf, wordingToText } from '../../../shared/text.ts';
+import { inBothLanguages, textsOf, wordingToText, someOf, type Text } from '../../../shared/text.ts';
 import {
   affectedKey,
   mustStopFor,
@@ -23,13 +23,14 @@ import {
   planLines,
   resultLines,
 } from '../../inventory/affected/words.ts';
-import { check, liveWarning, runbookOffer } from '../../steps/make-steps.ts';
+import { check, liveWarning, runbookOffer, unprovenCheck } from '../../steps/make-steps.ts';
 import { readOnce } from '../../steps/shared-reading.ts';
 import type { ActStep, CheckStep, Runbook, RunbookContext } from '../engine/runbook.ts';
 import { wordsIn } from '../parts.ts';
 import type en from './en.json';
 import type { Namespace } from '../mongo/indexes.ts';
 import { fieldsOf, parameter } from '../../../shared/input/parameter-form.ts';
+import { applicationLabel } from '../../../shared/model/apps/inventory.ts';
 
 const text = textsOf<typeof en>();
 
@@ -124,7 +125,10 @@ function stoppedCheck(
     const uses = affected.flatMap(groupsInUse).map(({ use }) => use);
     if (uses.length === 0 && !affected.some(isUnread)) {
       const isSkipped = affected.some((each) => each.groups.some((group) => !mustStopFor(each, group)));
-      return { ok: true, text: text(isSkipped ? 'applications.needless' : 'applications.none') };
+      if (isSkipped) return unprovenCheck(text('applications.needless'));
+      const doubt = await doubtAboutUse(context, affected);
+      if (doubt === null) return { ok: true, text: text('applications.none') };
+      return answer === 'stopped' ? { ok: true, text: text('applications.confirmed') } : unprovenCheck(doubt);
     }
     const isSeen = uses.includes('seen');
     if (!isSeen && answer === 'stopped') return { ok: true, text: text('applications.confirmed') };
@@ -135,6 +139,23 @@ function stoppedCheck(
       offers: [...(isSeen ? [] : [offer('stopped')]), offer('running')],
     };
   });
+}
+
+/** Null if the servers show that nobody uses the data: every server has listed its clients, and they are watched or are no applications. */
+async function doubtAboutUse(context: RunbookContext, affected: readonly Affected[]): Promise<Text | null> {
+  if (affected.length === 0) return null;
+  const systems = affected.map(({ system }) => system);
+  const { readInventory } = await import('../../inventory/inventory.ts');
+  const { applications, gaps, unread } = await readInventory(context, { depth: 'applications', systems });
+  const unwatched = affected.flatMap(({ system, isUnwatched = true }) => (isUnwatched ? system : []));
+  const refused = gaps.filter(({ system, part }) => part === 'applications' && unwatched.includes(system));
+  if (refused.length > 0)
+    return text('applications.refused', { commands: someOf(refused.map(({ command }) => command)) });
+  if (unread.length > 0) return text('applications.silent', { servers: someOf(unread.map(({ server }) => server)) });
+  const connected = applications.filter(({ role, system }) => role === 'application' && unwatched.includes(system));
+  return connected.length === 0
+    ? null
+    : text('applications.unwatched', { who: someOf(connected.map(applicationLabel)) });
 }
 
 /** It looks again just before the act, because a restore may have loaded for an hour since its checks. */

@@ -35,6 +35,11 @@ export abstract class ServerPoller<Answer, Question> {
     this.lastSeenMs = clock.now();
   }
 
+  /** When it last answered. Null if it has not since it was first met. */
+  get answeredMs(): number | null {
+    return this.answer === null ? null : this.lastSeenMs;
+  }
+
   /** Rejects with an AppError. */
   protected abstract exchange(question: Question): Promise<Answer>;
   /** Notes `error`, and says how long the server is left alone now. */

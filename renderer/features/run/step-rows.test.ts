@@ -42,7 +42,7 @@ const rowsOf = (steps: readonly RunStep[], nowMs = 0): StepRow[] =>
   );
 
 test('a restore that could not prove its data is not shown as well', () => {
-  assert.equal(stepDisplayStatus({ status: 'done', verdict: 'unproven' }), 'unmet');
+  assert.equal(stepDisplayStatus({ status: 'done', verdict: 'unproven' }), 'unproven');
   assert.equal(stepDisplayStatus({ status: 'done', verdict: 'met' }), 'done');
 });
 

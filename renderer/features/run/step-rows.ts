@@ -2,7 +2,7 @@
 
 import type { PlannedStep, RunState, RunStatus, RunStep } from '../../../shared/model/run.ts';
 import type { Progress } from '../../../shared/model/runs/progress.ts';
-import { isStepUnmet } from '../../../shared/model/runs/verdict.ts';
+import { shownStepStatus } from '../../../shared/model/runs/verdict.ts';
 import type { Text } from '../../../shared/text.ts';
 
 export interface StepRow {
@@ -60,8 +60,8 @@ export function stepRows(
 }
 
 /** Its status, but a report whose tests do not hold is not shown as well. */
-export function stepDisplayStatus(row: Pick<StepRow, 'status' | 'verdict'>): StepRow['status'] | 'unmet' {
-  return isStepUnmet(row) ? 'unmet' : row.status;
+export function stepDisplayStatus(row: Pick<StepRow, 'status' | 'verdict'>): StepRow['status'] | 'unmet' | 'unproven' {
+  return shownStepStatus(row);
 }
 
 /** Where the run is: what it waits for or does, else what comes next, what failed, or its last step that was reached. */

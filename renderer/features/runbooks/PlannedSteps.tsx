@@ -2,7 +2,6 @@
 // by hand with the answers they wait for, and what is to be read about each.
 
 import type { Plan, PlannedStep, RunbookInfo } from '../../../shared/model/run.ts';
-import { isCheckUnmet } from '../../../shared/model/runs/verdict.ts';
 import { Disclosure } from '../../components/Screen.tsx';
 import { RunbookStepRow } from '../../components/RunbookStepRow.tsx';
 import { Tag } from '../../components/Health.tsx';
@@ -94,14 +93,14 @@ function Answers({ step, texts }: { readonly step: PlannedStep; readonly texts: 
   );
 }
 
-function signOf({ reading }: PlannedStep): 'done' | 'unmet' | 'failed' | 'pending' {
+function signOf({ reading }: PlannedStep): 'done' | 'unmet' | 'unproven' | 'failed' | 'pending' {
   if (reading === undefined) return 'pending';
   if (!reading.ok) return 'failed';
-  return isCheckUnmet({ reading }) ? 'unmet' : 'done';
+  return reading.verdict === undefined || reading.verdict === 'met' ? 'done' : reading.verdict;
 }
 
-function wordOf({ reading, kind }: PlannedStep): 'ok' | 'unmet' | 'blocks' | 'toCome' | 'waits' {
+function wordOf({ reading, kind }: PlannedStep): 'ok' | 'unmet' | 'unproven' | 'blocks' | 'toCome' | 'waits' {
   if (reading === undefined) return kind === 'manual' ? 'waits' : 'toCome';
   if (!reading.ok) return 'blocks';
-  return isCheckUnmet({ reading }) ? 'unmet' : 'ok';
+  return reading.verdict === undefined || reading.verdict === 'met' ? 'ok' : reading.verdict;
 }

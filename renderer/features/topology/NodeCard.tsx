@@ -72,7 +72,7 @@ const Card = memo(function Card({
         <span className="block truncate h-[1lh] [contain:strict] @max-[1050px]/screen:h-[2lh] @max-[1050px]/screen:whitespace-normal">
           <bdi>
             <NodeWords />
-            {node.presence !== 'live' && (
+            {node.presence !== 'live' && node.lastSeenMs > 0 && (
               <>
                 {' · '}
                 <RelativeTime atMs={node.lastSeenMs} />

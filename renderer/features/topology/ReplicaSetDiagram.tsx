@@ -120,7 +120,13 @@ function MemberWords({
   if (standing !== 'live') {
     return (
       <>
-        {t(`node.${standing}`)} · <RelativeTime atMs={member.lastSeenMs} />
+        {t(`node.${standing}`)}
+        {member.lastSeenMs > 0 && (
+          <>
+            {' · '}
+            <RelativeTime atMs={member.lastSeenMs} />
+          </>
+        )}
       </>
     );
   }

@@ -11,7 +11,14 @@ export function isStepUnmet({
   return status === 'done' && verdict !== 'met';
 }
 
-/** The same for a check, as the plan has read it. */
+/** What a step is shown as: its verdict where that is not `met`, and otherwise its status. */
+export function shownStepStatus<Status extends string>(
+  step: Pick<RunStep, 'verdict'> & { readonly status: Status },
+): Status | 'unmet' | 'unproven' {
+  return step.status === 'done' && step.verdict !== undefined && step.verdict !== 'met' ? step.verdict : step.status;
+}
+
+/** True if a check, as the plan has read it, lets the run go on although it is not met. */
 export function isCheckUnmet({ reading }: Pick<PlannedStep, 'reading'>): boolean {
   return reading?.ok === true && (reading.verdict ?? 'met') !== 'met';
 }

@@ -153,6 +153,21 @@ test('a plan names workers only where it reaches their queue, and checks that th
   assertDone(await bench.run('redis.delete-keys', checked));
 });
 
+test('the check for workers is unproven for keys that nobody watches, while an application is connected', async (t) => {
+  const { bench, send, work } = await openSite(t);
+  await send('hset bodies 1 x');
+  async function verdictFor(applications = 'check') {
+    const { steps, blocked } = await bench.plan('redis.delete-keys', { pattern: 'bodies', applications });
+    return [blocked, steps.find(({ id }) => id === 'check-applications').reading.verdict ?? 'met'];
+  }
+  assert.deepEqual(await verdictFor(), [false, 'met']);
+  await work();
+  assert.deepEqual(await verdictFor(), [false, 'unproven']);
+  assert.deepEqual(await verdictFor('stopped'), [false, 'met']);
+  const run = await bench.run('redis.delete-keys', { pattern: 'bodies', applications: 'check' });
+  assert.deepEqual([run.run.status, run.conclusion === undefined], ['done', false]);
+});
+
 test('the worker of a plain list has to stop only for a run that deletes keys', async (t) => {
   const { lifetime, connection, bench, send, now } = await openSite(t);
   await send('rpush jobs a');

@@ -234,6 +234,18 @@ test('a killed primary is down at once, its replica takes over, and the node sta
   assert.ok(over.nodes[replica.id]!.configEpoch > primary.configEpoch);
   assert.equal(over.nodes[primary.id]!.presence, 'down');
   assert.ok(over.nodes[primary.id]!.lastSeenMs < Date.now());
+  const lifetime = servers.lifetime.child('latecomer');
+  const latecomer = createRedisAccess({
+    target: { seeds: [`localhost:${replica.port}`] },
+    lifetime,
+    clock: systemClock,
+  });
+  assert.equal(
+    (await latecomer.read()).nodes[primary.id]!.lastSeenMs,
+    0,
+    'a console that came later has never seen it',
+  );
+  await lifetime.dispose();
   assert.equal(figure(over, replica.id, 'lagMs'), null, 'a primary has no lag');
   await handle.restart();
   const back = await seen(

@@ -29,7 +29,7 @@ import en from './en.json' with { type: 'json' };
 import { planDifferencesInError } from '../../../../shared/plan-differences.ts';
 import { runbookIdOfRun } from '../../../../shared/runbook-id.ts';
 import * as md from '../../../../shared/writers/markdown.ts';
-import { isStepUnmet, judgeRun } from '../../../../shared/model/runs/verdict.ts';
+import { judgeRun, shownStepStatus } from '../../../../shared/model/runs/verdict.ts';
 
 const OWN = { en, ar };
 
@@ -213,7 +213,7 @@ function stepItem(planned: PlannedStep, step: RunStep | undefined, speaker: Spea
     step?.startedMs != null && step.endedMs !== null ? ` (${span(step.startedMs, step.endedMs, speaker)})` : '';
   const facts = [
     t(`kind.${planned.kind}`),
-    t(`step.${step && isStepUnmet(step) ? 'unmet' : (step?.status ?? 'pending')}`),
+    t(`step.${step ? shownStepStatus(step) : 'pending'}`),
     ...(step && step.attempt > 1 ? [t('try', { attempt: step.attempt })] : []),
   ].join(language === 'ar' ? '، ' : ', ');
   const details = [

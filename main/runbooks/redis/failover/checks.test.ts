@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeId, redisReading } from '../../../../test/fixtures/fleet-rows.ts';
 import type { RedisNodeView, RedisReading } from '../../../servers/redis/redis-access.ts';
-import { checkFailoverVoters } from './checks.ts';
+import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
+import { checkFailoverVoters, judgeDownLink } from './checks.ts';
 import type { RedisFailoverPlanData } from './plan.ts';
 
 const PRIMARY = nodeId(0);
@@ -40,4 +41,15 @@ test('a failover waits until most primaries know the replica as one', () => {
 test('a plain failover also waits for the replica’s own primary; a forced one does not ask it', () => {
   assert.equal(checkFailoverVoters(justAfter([PRIMARY]), failover('plain')).ok, false);
   assert.equal(checkFailoverVoters(justAfter([PRIMARY]), failover('force')).ok, true);
+});
+
+test('a link that has never been up has not been down for 0 ms', () => {
+  const judge = (line) =>
+    judgeDownLink(parseInfo(`# Replication\r\n${line}\r\n# Keyspace\r\ndb0:keys=200,expires=0\r\n`));
+  const [known, never, untold] = ['master_link_down_since_seconds:7', 'master_link_down_since_seconds:-1', ''].map(
+    judge,
+  );
+  assert.deepEqual([known.verdict, known.text.values], [undefined, { downMs: 7000 }]);
+  assert.deepEqual([never.verdict, never.text.values], ['unproven', { keys: 200 }]);
+  assert.equal(untold.verdict, 'unproven');
 });

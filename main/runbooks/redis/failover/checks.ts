@@ -2,10 +2,15 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { exceedsFailoverLag, redisFigure, lagLowerBoundMs, type RedisNode } from '../../../../shared/model/redis.ts';
-import { textsOf } from '../../../../shared/text.ts';
+import { textsOf, someOf } from '../../../../shared/text.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
-import { numericInfoField, parseInfo } from '../../../servers/redis/reading/parse-info.ts';
+import {
+  numericInfoField,
+  parseInfo,
+  totalKeyspaceCounts,
+  type RedisInfo,
+} from '../../../servers/redis/reading/parse-info.ts';
 import type { RedisReading } from '../../../servers/redis/redis-access.ts';
 import type { CheckStep, RunbookContext } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
@@ -13,6 +18,7 @@ import { checkStepsByName, majorityOf } from '../../parts.ts';
 import { electionRetryWaitMs } from './election-retry.ts';
 import { failoverClientImpact, findNode, isNodeConfirmedDown, slotOwners, type RedisFailoverPlanData } from './plan.ts';
 import type en from './en.json';
+import { unprovenCheck } from '../../../steps/make-steps.ts';
 
 const text = textsOf<typeof en>();
 
@@ -75,9 +81,16 @@ async function link(reading: RedisReading, data: RedisFailoverPlanData, context:
   if (data.mode === 'plain' || node.replicationLink === 'up') {
     return { ok: node.replicationLink === 'up', text: text('link.is', { state: node.replicationLink ?? 'unknown' }) };
   }
-  const info = parseInfo(String(await redisOf(context).command(data.replica.id, ['INFO', 'replication'])));
-  const downMs = Math.max(0, numericInfoField(info, 'master_link_down_since_seconds') ?? 0) * 1000;
-  return { ok: true, text: text('link.downFor', { downMs }) };
+  const info = parseInfo(String(await redisOf(context).command(data.replica.id, ['INFO'])));
+  return judgeDownLink(info);
+}
+
+/** Redis reports -1 for a link that has not been up since the replica started or was given this primary. */
+export function judgeDownLink(info: RedisInfo): Reading {
+  const seconds = numericInfoField(info, 'master_link_down_since_seconds');
+  if (seconds !== null && seconds >= 0) return { ok: true, text: text('link.downFor', { downMs: seconds * 1000 }) };
+  const { keys } = totalKeyspaceCounts(info);
+  return unprovenCheck(seconds === null || keys === null ? text('link.unknown') : text('link.never', { keys }));
 }
 
 async function lag(reading: RedisReading, data: RedisFailoverPlanData, context: RunbookContext): Promise<Reading> {
@@ -97,8 +110,9 @@ async function mostAdvanced(
   data: RedisFailoverPlanData,
   context: RunbookContext,
 ): Promise<Reading> {
-  const siblings = Object.values(reading.nodes).filter(
-    (node) => node.role === 'replica' && node.primary === data.primary.id && node.presence === 'live',
+  const { siblings = [], silent = [] } = Object.groupBy(
+    Object.values(reading.nodes).filter((node) => node.role === 'replica' && node.primary === data.primary.id),
+    ({ presence }) => (presence === 'live' ? 'siblings' : 'silent'),
   );
   const offsets = await Promise.all(siblings.map(async (node) => ({ node, offset: await offsetOf(node, context) })));
   const own = offsets.find(({ node }) => node.id === data.replica.id)?.offset ?? 0;
@@ -107,6 +121,7 @@ async function mostAdvanced(
     const values = { node: formatAddress(ahead.node), bytes: ahead.offset - own };
     return { ok: false, text: text('lag.behindSibling', values) };
   }
+  if (silent.length > 0) return unprovenCheck(text('lag.silentSibling', { nodes: someOf(silent.map(formatAddress)) }));
   return { ok: true, text: text('lag.mostAdvanced', { offset: own }) };
 }
 

@@ -328,7 +328,7 @@ export class ReplicaSetPoller {
         key,
         status: member,
         presence: presence === 'late' && member.state === 'DOWN' ? 'down' : presence,
-        lastSeenMs: watch?.answer == null ? (member.lastHeardMs ?? watch?.lastSeenMs ?? startMs) : watch.lastSeenMs,
+        lastSeenMs: watch?.answeredMs ?? member.lastHeardMs ?? 0,
         answer: watch?.answer ?? null,
         oplog: this.#slow.oplogOf(key),
         trouble: presence === 'live' ? null : troubleOf(watch?.error, member),

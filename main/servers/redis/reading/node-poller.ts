@@ -369,7 +369,7 @@ export class NodePoller {
       const endpoint = endpoints.get(id);
       if (endpoint !== undefined && endpoint !== null && isSameEndpoint(endpoint, watch.connection.endpoint)) continue;
       this.#watches.delete(id);
-      this.#lastSeen.set(id, watch.lastSeenMs);
+      if (watch.answeredMs !== null) this.#lastSeen.set(id, watch.answeredMs);
       void watch.connection.close();
     }
     const met = lines.filter(({ id }) => endpoints.get(id) !== null && !this.#watches.has(id));
@@ -391,7 +391,7 @@ export class NodePoller {
         : reported;
       const own = watch?.presence(startMs) ?? 'down';
       const peers = own === 'live' ? null : isCluster ? peerReportOn(line.id, maps) : wordOfGroup(line);
-      const node = toObservedNode(line, watch, own, peers, watch?.lastSeenMs ?? this.#lastSeen.get(line.id) ?? startMs);
+      const node = toObservedNode(line, watch, own, peers, watch?.answeredMs ?? this.#lastSeen.get(line.id) ?? 0);
       const hasMoved = own === 'live' && watch && this.#moved.hasMoved(line.id, watch, maps, this.#endpointOf);
       return hasMoved ? { ...node, presence: own, hasMoved: true } : node;
     });

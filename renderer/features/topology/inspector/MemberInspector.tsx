@@ -59,7 +59,9 @@ function useStateFacts(member: MongoMember, fleet: FleetState): InspectorPropert
     [t('inspector.field.presence'), t(`inspector.presence.${memberReachability(member)}`)],
     [
       t('inspector.field.lastSeen'),
-      member.presence === 'live' ? null : <RelativeTime key="age" atMs={member.lastSeenMs} />,
+      member.presence === 'live' || member.lastSeenMs === 0 ? null : (
+        <RelativeTime key="age" atMs={member.lastSeenMs} />
+      ),
     ],
     [t('inspector.field.syncSource'), source ? formatAddress(source) : null],
     [t('inspector.field.priority'), member.priority === null ? null : formatNumber(member.priority, 2)],

@@ -88,7 +88,7 @@ function useStateFacts(node: RedisNode, fleet: FleetState): InspectorProperty[] 
     [t('inspector.field.presence'), t(`inspector.presence.${node.presence}`)],
     [
       t('inspector.field.lastSeen'),
-      node.presence === 'live' ? null : <RelativeTime key="age" atMs={node.lastSeenMs} />,
+      node.presence === 'live' || node.lastSeenMs === 0 ? null : <RelativeTime key="age" atMs={node.lastSeenMs} />,
     ],
     [t('inspector.field.follows'), follows],
     [
