@@ -9,7 +9,7 @@ import type { Host } from '../kit/host.ts';
 import { createLog, type Log } from '../kit/log.ts';
 import { toClientSafeError } from '../kit/handlers.ts';
 import { createNodeHost } from '../kit/node-host.ts';
-import { followSignInPrompts } from '../kit/sign-in-prompts.ts';
+import { followSignInPrompts } from '../kit/process/sign-in-prompts.ts';
 import { markStdoutClosed } from './terminal.ts';
 import { EXIT, exitCodeOfError, type ExitCode } from './exit-codes.ts';
 import { escapeFileForTerminal } from './printable.ts';

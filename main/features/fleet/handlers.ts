@@ -1,6 +1,6 @@
 // Answers the calls and streams about profiles and what their servers say.
 
-import { signInPrompts } from '../../kit/sign-in-prompts.ts';
+import { signInPrompts } from '../../kit/process/sign-in-prompts.ts';
 import { fleetContract } from '../../../shared/contract/fleet.ts';
 import type { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import type { Profile } from '../../../shared/model/profile.ts';

@@ -7,7 +7,7 @@ import { isatty } from 'node:tty';
 import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
 import { appError } from '../../kit/app-error.ts';
-import { openSignInPrompt } from '../../kit/sign-in-prompts.ts';
+import { openSignInPrompt } from '../../kit/process/sign-in-prompts.ts';
 import type { KubeconfigCluster, KubeconfigExec } from './kubeconfig.ts';
 
 const KubeExecCredential = z

@@ -10,7 +10,7 @@ import { test } from 'node:test';
 import { createS3Client } from '../../../main/backup/stores/bucket/s3-client.ts';
 import { awsCredentialsProvider } from '../../../main/servers/connect/sign-in/aws.ts';
 import { resolveAmbiguousUrlLogin } from '../../../main/features/fleet/connections/bare-login.ts';
-import { followSignInPrompts, signInPrompts } from '../../../main/kit/sign-in-prompts.ts';
+import { followSignInPrompts, signInPrompts } from '../../../main/kit/process/sign-in-prompts.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { probePodServer } from '../../../main/servers/kubernetes/ask-servers.ts';
 import { runKubeCredentialPlugin } from '../../../main/servers/kubernetes/credential-plugin.ts';

@@ -1,7 +1,7 @@
 // What sign-in programs ask of the user right now, such as to enter a device code. The terminal and the page show it. It is never logged.
 
-import type { SignInPrompts } from '../../shared/model/places/kubernetes.ts';
-import { createLiveState, type Live } from './live.ts';
+import type { SignInPrompts } from '../../../shared/model/places/kubernetes.ts';
+import { createLiveState, type Live } from '../live.ts';
 
 /** One for the process: whichever connection, run or worker signs in, the same user has to answer. */
 export const signInPrompts: Live<SignInPrompts> = createLiveState<SignInPrompts>({ prompts: {} }, ['prompts']);
