@@ -3,7 +3,7 @@
 import type { RunConclusion } from '../../../../shared/model/run.ts';
 import type { Document, MongoClient } from 'mongodb';
 import { presentIn } from '../../../../shared/model/health.ts';
-import { someOf, textsOf } from '../../../../shared/text.ts';
+import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
@@ -170,7 +170,7 @@ export async function readUnidentifiedClients(
     ? null
     : {
         ok: choice === 'go-on',
-        text: text(`unidentified.${choice}`, { applications: someOf(names), choice: 'unidentified=go-on' }),
+        text: text(`unidentified.${choice}`, { applications: names.join(', '), choice: 'unidentified=go-on' }),
       };
 }
 

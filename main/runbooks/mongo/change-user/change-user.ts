@@ -1,7 +1,7 @@
 // Gives a user other roles, or drops it: only when nobody works with it, and never the console's own user or the last one who manages users.
 
 import { z } from 'zod';
-import { someOf, textsOf } from '../../../../shared/text.ts';
+import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
@@ -94,7 +94,7 @@ export const mongoChangeUserRunbook = defineRunbook({
               lastSignIn(context, account),
             ]);
             if (applications.length > 0)
-              return { ok: false, text: text('unused.not', { applications: someOf(applications) }) };
+              return { ok: false, text: text('unused.not', { applications: applications.join(', ') }) };
             const doubt = await readUnidentifiedClients(context, unidentified);
             return doubt ?? { ok: true, text: lastMs === null ? text('unused.ok') : text('unused.last', { lastMs }) };
           }),

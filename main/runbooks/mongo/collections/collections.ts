@@ -1,7 +1,7 @@
 // What the runbooks share that create, rename and drop collections and views.
 
 import type { Document } from 'mongodb';
-import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { readCollectionTotals } from '../../../servers/mongo/collections/collection-totals.ts';
 import {
@@ -77,7 +77,7 @@ export async function describeCollection(
     .filter(([, entry]) => entry.type === 'view' && namesReadBy(entry.options).includes(name))
     .map(([view]) => view);
   const warnings: Text[] =
-    views.length > 0 ? [liveWarning(text('warning.views', { views: someOf(views.sort()), name }))] : [];
+    views.length > 0 ? [liveWarning(text('warning.views', { views: views.sort().join(', '), name }))] : [];
   return {
     change: {
       where: namespaceText(at),

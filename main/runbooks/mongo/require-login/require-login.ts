@@ -7,7 +7,7 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
-import { someOf, inBothLanguages, say, textsOf, type Text } from '../../../../shared/text.ts';
+import { inBothLanguages, say, textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
@@ -310,7 +310,7 @@ const loginChecks = (members: readonly MemberName[], unidentified: UnidentifiedC
     const ok = applications.length === 0;
     const doubt = ok ? await readUnidentifiedClients(context, unidentified) : null;
     return (
-      doubt ?? { ok, text: text(ok ? 'strangers.none' : 'strangers.some', { applications: someOf(applications) }) }
+      doubt ?? { ok, text: text(ok ? 'strangers.none' : 'strangers.some', { applications: applications.join(', ') }) }
     );
   }),
 ];
