@@ -63,3 +63,7 @@ export function withoutPasswords(
     ...Object.fromEntries(commands.map(({ name }) => [name, hideMongoPasswords(parameters[name]!)])),
   };
 }
+
+/** Redis keeps a password as its SHA-256 without a salt, which soon gives a weak one away. A runbook file may pass it on under any name. */
+export const hidePasswordHashes = (value: string): string =>
+  value.replaceAll(/(?<=^|[\s#!])[\da-f]{64}(?=\s|$)/gi, HIDDEN_PASSWORD);

@@ -18,6 +18,7 @@ import { NEVER_ABORTED_SIGNAL } from './step-context.ts';
 import type { TargetLocks } from './target-locks.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { translateEngineText } from '../../../shared/texts/say-server.ts';
+import { hidePasswordHashes } from '../../../shared/input/passwords.ts';
 
 /** The parts of the engine that work together when a run starts, ends or goes on. */
 export interface RunbookEngineParts {
@@ -90,10 +91,11 @@ async function confirmPlan(
   } as const;
   const { run } = initialRunRecord(entry).state;
   if (takeOver) await auditRun(options, run, 'run.takeOver', 'started', { why: takeOver.reason });
+  const chosen = Object.entries(plan.parameters).map(([name, value]) => [name, hidePasswordHashes(value)]);
   const auditHead = await auditRun(options, run, dryRun ? 'run.dry' : 'run.start', 'started', {
     ...changesOf(plan, runbook),
     approvedBy,
-    about: { ...plan.parameters, ...runbook.about?.(data) },
+    about: { ...Object.fromEntries(chosen), ...runbook.about?.(data) },
   });
   try {
     await approval?.use();

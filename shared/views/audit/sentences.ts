@@ -3,6 +3,7 @@
 import { formatAuditDetail, type AuditDetail, type AuditEntry } from '../../model/audit.ts';
 import type { RunbookInfo } from '../../model/run.ts';
 import type { Text } from '../../text.ts';
+import { hidePasswordHashes } from '../../input/passwords.ts';
 import en from '../en.json' with { type: 'json' };
 
 export interface AuditWords {
@@ -40,7 +41,8 @@ export function auditChoices(
 ): readonly (readonly [label: string, value: string])[] {
   if (runbook === undefined || !isAuditRecord(about)) return [];
   return runbook.fields.flatMap(({ name, kind, label, choices, initial = '' }) => {
-    const value = formatAuditDetail(about[name] ?? '');
+    // Older releases have recorded them.
+    const value = hidePasswordHashes(formatAuditDetail(about[name] ?? ''));
     if (value === '' || value === initial) return [];
     const choice = choices?.find((each) => each.value === value);
     return [

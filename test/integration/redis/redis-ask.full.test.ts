@@ -44,6 +44,12 @@ test('a typed command reads, and changes something only as a run', async () => {
     assert.match(asked, /\(redacted\)/, command);
   }
 
+  await runRunbook(console, 'redis.acl-user', { user: 'shop', rules: '+get ~*', password: hash });
+  await assert.rejects(runRunbook(console, 'redis.command', { command: 'redis-cli -a sesame DEL a' }));
+  const audited = JSON.stringify(await app.call('audit.search', {}));
+  assert.ok(audited.includes('redis.acl-user') && !audited.includes(hash) && !audited.includes('sesame'));
+  await assert.rejects(ask('EVAL_RO "return 1" 0'), { code: 'denied' });
+
   const help = await app.call('redis.commandHelp', { profileId, name: 'get' });
   assert.equal(help?.usage, 'GET key');
   assert.equal(await app.call('redis.commandHelp', { profileId, name: 'no-such' }), null);

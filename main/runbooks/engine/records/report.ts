@@ -30,6 +30,7 @@ import { planDifferencesInError } from '../../../../shared/plan-differences.ts';
 import { runbookIdOfRun } from '../../../../shared/runbook-id.ts';
 import * as md from '../../../../shared/writers/markdown.ts';
 import { judgeRun, shownStepStatus } from '../../../../shared/model/runs/verdict.ts';
+import { hidePasswordHashes } from '../../../../shared/input/passwords.ts';
 
 const OWN = { en, ar };
 
@@ -102,7 +103,10 @@ function reportOf(record: RunRecord, speaker: Speaker): string {
     listed('stateAfter', aftermath?.now.map(words)),
     listed('applications', aftermath?.applications?.map(words)),
     listed('byOthers', aftermath?.byOthers?.map(words)),
-    listed('parameters', Object.entries(plan.parameters).map(named)),
+    listed(
+      'parameters',
+      Object.entries(plan.parameters).map(([name, value]) => named([name, hidePasswordHashes(value)])),
+    ),
     listed('warnings', plan.warnings.map(words)),
     listed(
       'findings',
