@@ -1,4 +1,4 @@
-// Answers typed commands that only read. The guard of the connection would stop any other, too.
+// Answers typed commands that are harmless reads. The guard of the connection would stop a write, too.
 
 import type { z } from 'zod';
 import type { MongoCommandInput, MongoCommandPage } from '../../../shared/contract/mongo/data.ts';
@@ -9,10 +9,11 @@ import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 import { withMongoErrors } from '../../servers/mongo/errors.ts';
-import { isReadOnlyCommand, mongoCommandName } from '../../servers/mongo/guard.ts';
+import { mongoCommandName } from '../../servers/mongo/guard.ts';
 import { findMember, toMemberName, type MemberName } from '../../servers/mongo/member-name.ts';
 import { movedMemberKey, type MongoReading } from '../../servers/mongo/mongo-access.ts';
 import { resolveMongoScript, sendTypedCommand } from '../../servers/mongo/typed/send-command.ts';
+import { isHarmlessRead } from '../../servers/mongo/typed/harmless-reads.ts';
 import { requireMongoWithState } from '../ask-members.ts';
 
 /** Unless the command has a `maxTimeMS` of its own. */
@@ -33,7 +34,7 @@ export async function* answerMongoCommand(
   const script = await withMongoErrors(session.profile.name, () =>
     resolveMongoScript(first, systemClock, typed, chosen),
   );
-  const change = script.commands.find(({ command }) => !isReadOnlyCommand(command));
+  const change = script.commands.find(({ command }) => !isHarmlessRead(command));
   if (change) {
     const name = mongoCommandName(change.command);
     throw appError('denied', 'mongo.typed-only-reads', { name }, { details: { command: name } });

@@ -9,10 +9,13 @@ import { resolveRedisDatabase } from '../../../shared/model/profile.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { readRedisCommandDocs } from '../../servers/redis/typed/command-help.ts';
-import { routeCommandToNode, parseRedisCommandLine } from '../../servers/redis/typed/typed-command.ts';
+import { routeCommandToNode, parseTypedRedisCommand } from '../../servers/redis/typed/typed-command.ts';
 import { formatRedisReply, redactRedisReply } from '../../servers/redis/typed/reply-text.ts';
+import { isHarmlessRead } from '../../servers/redis/typed/harmless-reads.ts';
+import { redisCommandName } from '../../servers/redis/guard.ts';
 import { fleetReadErrorToAppError } from '../../../shared/model/fleet.ts';
 import { isNonClusterNodeId } from '../../../shared/model/redis.ts';
+import { commandNotSentError } from '../../servers/connect/server-error.ts';
 
 const ANSWER_TIMEOUT_MS = 10_000;
 
@@ -23,7 +26,9 @@ export async function runUserRedisCommand(
   signal: AbortSignal,
 ): Promise<RedisCommandReply> {
   if (session.redis === null) throw appError('not_found', 'fleet.profile-no-redis');
-  const command = parseRedisCommandLine(typed.command);
+  const command = parseTypedRedisCommand(typed.command);
+  const refusal = appError('denied', 'redis.typed-only-reads');
+  if (!isHarmlessRead(command)) throw commandNotSentError(redisCommandName(command), refusal);
   const database = resolveRedisDatabase(session.profile, typed.database);
   const lifetime = new Lifetime('typed command');
   try {
@@ -31,7 +36,7 @@ export async function runUserRedisCommand(
       lifetime,
       connectionName: null,
       permit: () => {
-        throw appError('denied', 'redis.typed-only-reads');
+        throw refusal;
       },
       confirm: async () => undefined,
     });

@@ -9,7 +9,7 @@ import { HIDDEN_PASSWORD, hideMongoPasswords } from '../../../../shared/input/pa
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
-import { isReadOnlyCommand, mongoCommandName } from '../../../servers/mongo/guard.ts';
+import { mongoCommandName } from '../../../servers/mongo/guard.ts';
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
 import { movedMemberKey } from '../../../servers/mongo/mongo-access.ts';
 import { resolveMongoScript, sendTypedCommand } from '../../../servers/mongo/typed/send-command.ts';
@@ -19,6 +19,7 @@ import {
   withPasswordsHidden,
   type TypedMongoCommand,
 } from '../../../servers/mongo/typed/typed-command.ts';
+import { isHarmlessRead } from '../../../servers/mongo/typed/harmless-reads.ts';
 import { documentFromBase64, documentToBase64 } from '../../../servers/mongo/values/documents.ts';
 import { formatMongosh } from '../../../servers/mongo/values/print.ts';
 import type { DeclaredSideEffect } from '../../../steps/intents.ts';
@@ -59,8 +60,8 @@ const SHOWN_DOCUMENTS = 20;
 const REMOVING = /^(?:drop|dropDatabase|renameCollection|convertToCapped|emptycapped)$/;
 const WRITING =
   /^(?:insert|update|delete|findAndModify|findandmodify|aggregate|map[rR]educe|bulkWrite|applyOps|create|collMod|(?:create|drop)Indexes)$/;
-/** MongoDB cannot keep a lease before these, or after them. */
-const WITHOUT_LEASE = /^(?:replSet(?:Initiate|Reconfig|Freeze)|fsync(?:Unlock)?|shutdown|killOp)$/;
+/** MongoDB cannot keep a lease before these, or after them. The last two need no primary. */
+const WITHOUT_LEASE = /^(?:replSet(?:Initiate|Reconfig|Freeze)|fsync(?:Unlock)?|shutdown|killOp|killCursors|dbHash)$/;
 
 function sideEffectsOf({ name, isRead }: SentCommand): readonly DeclaredSideEffect[] {
   if (isRead) return [];
@@ -167,7 +168,7 @@ function toSentCommand({ command, database, path = [], otherwise, volatile }: Ty
     ...(heldAs !== undefined && { heldAs }),
     // The plan is made again when its run starts, and must then read the same.
     shown: volatile === null ? `db.runCommand(${formatMongosh(hidden)})` : hideMongoPasswords(volatile),
-    isRead: isReadOnlyCommand(command),
+    isRead: isHarmlessRead(command),
     namespace: hasCollection ? `${name === 'renameCollection' ? '' : `${database}.`}${command[name]}` : null,
   };
 }

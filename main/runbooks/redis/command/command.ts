@@ -11,7 +11,12 @@ import { redisOf, redisReading } from '../../../steps/shared-reading.ts';
 import { requireDatabase } from '../../../servers/redis/keys/databases.ts';
 import { redisCommandName } from '../../../servers/redis/guard.ts';
 import type { RedisCommand } from '../../../servers/redis/redis-access.ts';
-import { routeCommandToNode, parseRedisCommandLine } from '../../../servers/redis/typed/typed-command.ts';
+import {
+  routeCommandToNode,
+  parseRedisCommandLine,
+  carriesSecret,
+  parseTypedRedisCommand,
+} from '../../../servers/redis/typed/typed-command.ts';
 import { formatRedisReply, redactRedisReply } from '../../../servers/redis/typed/reply-text.ts';
 import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
@@ -61,7 +66,7 @@ const runbook = defineRunbook({
     database: RedisDatabaseParameter,
   }),
   async plan(context, { node: wanted, command, database: chosen }) {
-    const words = parseRedisCommandLine(command);
+    const words = parseTypedRedisCommand(command);
     if (carriesSecret(words))
       throw appError(
         'bad_request',
@@ -124,16 +129,4 @@ async function receiverOf(context: RunbookContext, wanted: string, command: Redi
   const nodes = presentIn((await redisReading(context)).nodes);
   const node = await routeCommandToNode(redisOf(context), nodes, { wanted, command, needsKey: true });
   return { id: node.id, label: formatAddress(node) };
-}
-
-/** What stands in a plan stands in the journal and in the audit log, too. */
-function carriesSecret(words: RedisCommand): boolean {
-  const [name = '', second = '', ...rest] = words.map((word) => String(word).toUpperCase());
-  if (name === 'AUTH' || (name === 'ACL' && second === 'SETUSER')) return true;
-  if (name === 'CONFIG' && second === 'SET')
-    // To clear a replica's password is a cure, and tells no secret.
-    return rest.some(
-      (word, at) => /PASS|AUTH/.test(word) && !(/^(MASTER|PRIMARY)AUTH$/.test(word) && rest[at + 1] === ''),
-    );
-  return ['HELLO', 'MIGRATE'].includes(name) && [second, ...rest].some((word) => /^AUTH2?$/.test(word));
 }

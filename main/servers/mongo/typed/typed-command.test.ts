@@ -2,15 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AppError } from '../../../../shared/errors.ts';
 import { hideMongoPasswords } from '../../../../shared/input/passwords.ts';
-import { isReadOnlyCommand } from '../guard.ts';
 import { formatMongosh } from '../values/print.ts';
+import { isHarmlessRead } from './harmless-reads.ts';
 import { parseMongoScript } from './typed-command.ts';
 
 const sent = (typed: string, database = 'shop'): string =>
   parseMongoScript(typed, database)
     .commands.map(
-      (each) =>
-        `${isReadOnlyCommand(each.command) ? 'read' : 'change'} ${each.database} ${formatMongosh(each.command)}`,
+      (each) => `${isHarmlessRead(each.command) ? 'read' : 'change'} ${each.database} ${formatMongosh(each.command)}`,
     )
     .join('; ');
 
@@ -80,6 +79,60 @@ test('what would need JavaScript, or would do more than it says, is refused', ()
     'mongo.no-command': ['{}', '{drop: "a", 0: 1}'],
   }))
     for (const line of lines) assert.throws(() => sent(line), { id }, line);
+});
+
+test('a read that can disturb an application or a server is a change', () => {
+  for (const typed of [
+    "{ killCursors: 'a', cursors: [Long('1')] }",
+    '{ dbHash: 1 }',
+    '{ explain: { dbHash: 1 } }',
+    '{ features: 1, oidReset: 1 }',
+    "{ find: 'oplog.rs', term: Long('99') }",
+    "{ find: 'a', $_requestResumeToken: true }",
+    '{ hello: 1, internalClient: {} }',
+    'db.aggregate([{ $backupCursor: {} }])',
+    "db.a.aggregate([{ $unionWith: { coll: 'b', pipeline: [{ $_internalAllCollectionStats: {} }] } }])",
+  ])
+    assert.match(sent(typed), /^change /, typed);
+  for (const typed of ['{ features: 1 }', 'db.hello()', 'show users', 'db.a.stats()', 'db.getProfilingStatus()'])
+    assert.match(sent(typed), /^read /, typed);
+});
+
+test('a pasted line goes to the database that mongosh would use, or is refused', () => {
+  const databaseOf = (line: string) => parseMongoScript(line.replace('…', "--eval 'db.a.drop()'"), 'chosen').database;
+  for (const [line, database] of [
+    ['docker run --rm mongo:7 mongosh logs …', 'logs'],
+    ['kubectl -n data exec mongo-0 -- /usr/bin/mongosh logs …', 'logs'],
+    ['mongosh --host mongo logs …', 'logs'],
+    ['mongosh mongo …', 'mongo'],
+    ['mongosh --verbose --retryWrites logs …', 'logs'],
+    ['mongosh -u a -p "b c" logs …', 'logs'],
+    ['mongosh --host=db-1 -ua \\\n  logs …', 'logs'],
+    ['mongosh db-1/طلبات …', 'طلبات'],
+    ['mongosh "mongodb://db-1/a%2Bb?tls=true&w=1" …', 'a+b'],
+    ['mongosh "mongodb://db-1?tlsCAFile=/etc/ca" …', 'chosen'],
+    ['mongosh db-1:27017 …', 'chosen'],
+  ] as const)
+    assert.equal(databaseOf(line), database, line);
+  for (const line of [
+    'docker exec -it mongo mongosh shop …',
+    'docker compose exec mongo mongosh …',
+    'kubectl -n mongo exec db-0 -- mongosh shop …',
+    'ssh mongo mongosh shop …',
+    'sudo -u mongo mongo shop …',
+    'mongosh --somethingNew shop …',
+    'mongosh shop first.js …',
+    'mongosh --file first.js …',
+    'mongosh db-1/$DATABASE …',
+    `mongosh --eval "db.a.deleteMany({ owner: { \\$ne: '$USER' } })"`,
+  ])
+    assert.throws(() => databaseOf(line), { id: 'mongo.line-ambiguous' }, line);
+});
+
+test('a value that mongosh reads in another way is refused', () => {
+  for (const value of ['Date("2026-01-02")', 'Date()', '[Date(5)]', 'new Date(Date() - 5)', '010', 'NumberInt(-017)'])
+    assert.throws(() => sent(`db.a.find({ n: ${value} })`), { id: 'mongo.no-document' }, value);
+  assert.match(sent("db.a.find({ n: new Date(2026, 01, 09), s: 'Date(1) 010', d: ISODate('2026-01-02') })"), /^read/);
 });
 
 test('a password is in neither the hidden text nor an error, wherever the line breaks off', () => {

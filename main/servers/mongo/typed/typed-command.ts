@@ -11,15 +11,16 @@ import {
   splitMongoshLine,
 } from '../../../../shared/input/passwords.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { isReadOnlyCommand, mongoCommandName } from '../guard.ts';
+import { mongoCommandName } from '../guard.ts';
 import { documentEntries, documentFromEntries, isDocument } from '../values/documents.ts';
 import {
   parseMongoshStatements,
   type MongoshLink,
   type MongoshStatement,
   type MongoshSyntaxNode,
+  MongoshParseError,
 } from '../values/outline.ts';
-import { syntaxNodeToBson, volatileValueSource, withMongoshParseErrors } from '../values/parse.ts';
+import { syntaxNodeToBson, volatileValueSource, withMongoshParseErrors, QUOTED } from '../values/parse.ts';
 import {
   COLLECTION_METHODS,
   CURSOR_OPTIONS,
@@ -31,6 +32,8 @@ import {
   WrongArgumentsError,
   type ShellCommand,
 } from './shell-methods.ts';
+import { databaseOfShellLine } from './shell-line.ts';
+import { isHarmlessRead } from './harmless-reads.ts';
 
 export interface TypedMongoCommand extends Omit<ShellCommand, 'isAdmin'> {
   /** Empty: it needs a database, and none was named. */
@@ -93,13 +96,14 @@ export function withPasswordsHidden(value: unknown, onPassword?: (password: stri
 }
 
 function readScript(typed: string, chosen: string): TypedMongoScript {
-  const { before, script, after } = splitMongoshLine(typed);
+  const line = splitMongoshLine(typed);
+  const { script, after } = line;
   // A script that stood between a shell's double quotes has a backslash before each operator.
   const text = script.replaceAll(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|(?<=[{,]\s*)\\(?=\$\w+\s*:)/g, (found) =>
     found === '\\' ? '' : found,
   );
   if (/--(?:eval|file)|[|;&<>]\s*\S/.test(after)) throw needsJavaScript('mongosh … --eval … …');
-  let database = databaseOfShell(`${before} ${after}`) ?? chosen;
+  let database = databaseOfShellLine(line) ?? chosen;
   const commands = withMongoshParseErrors(text, 'command', () =>
     parseMongoshStatements(text, needsJavaScript).flatMap((statement) => {
       if (statement.kind !== 'use') return [requireSendable(commandOf(statement, database))];
@@ -108,14 +112,6 @@ function readScript(typed: string, chosen: string): TypedMongoScript {
     }),
   );
   return { commands, database };
-}
-
-/** The database in the arguments of mongosh. Its servers and its login are those of the connection, whatever the line says. */
-function databaseOfShell(line: string): string | undefined {
-  const words = line.replace(/^[^]*?(?:^|[\s'/])mongo(?:sh)?\s|['";]/g, '').split(/\s+/);
-  const takesValue = (word = ''): boolean => /^-(?!-(?:eval|quiet|norc|json|tls$|ssl$|tlsAllow))[^=]+$/.test(word);
-  const address = words.find((word, index) => /^[^-]/.test(word) && !takesValue(words[index - 1]));
-  return /^(?:(?:\w[\w+]*:\/\/)?[^/]+\/)?([\w-]+)(?:\?|$)/.exec(address ?? '')?.[1];
 }
 
 function needsJavaScript(part: string): AppError {
@@ -131,6 +127,7 @@ function commandOf(statement: Exclude<MongoshStatement, { kind: 'use' }>, databa
   const { source } = statement;
   let volatile: string | null = null;
   const valueOf = (node: MongoshSyntaxNode): unknown => {
+    refuseDateWithoutNew(node);
     const value = syntaxNodeToBson(node, false);
     if (statement.kind === 'chain') refuseVariables(node);
     if (volatileValueSource(node, value) !== null) volatile = source;
@@ -160,11 +157,21 @@ function commandOf(statement: Exclude<MongoshStatement, { kind: 'use' }>, databa
   }
 }
 
+/** In mongosh it ignores its arguments, and is the current time as text. */
+function refuseDateWithoutNew(node: MongoshSyntaxNode): void {
+  partsOf(node).forEach(refuseDateWithoutNew);
+  const code = node.kind === 'call' || node.kind === 'expression' ? node.source.replaceAll(QUOTED, "''") : '';
+  if (/(?<!\w|new\s+)Date\s*\(/.test(code)) throw new MongoshParseError('date-without-new', node.source);
+}
+
+function partsOf(node: MongoshSyntaxNode): readonly MongoshSyntaxNode[] {
+  if (node.kind === 'document') return node.fields.map(([, value]) => value);
+  return node.kind === 'array' ? node.items : node.kind === 'call' ? node.args : [];
+}
+
 /** Elsewhere a word without quotes is text. In a call it was pasted as a variable, and `{ $ne: name }` would select everything. */
 function refuseVariables(node: MongoshSyntaxNode): void {
-  if (node.kind === 'document') for (const [, value] of node.fields) refuseVariables(value);
-  if (node.kind === 'array') node.items.forEach(refuseVariables);
-  if (node.kind === 'call') node.args.forEach(refuseVariables);
+  partsOf(node).forEach(refuseVariables);
   if (node.kind === 'word' && typeof syntaxNodeToBson(node, false) === 'string') throw needsJavaScript(node.source);
 }
 
@@ -235,7 +242,7 @@ function continued(before: Called, { name, args }: MongoshLink, valueOf: (node: 
   }
   if (value === undefined && name !== 'allowDiskUse') throw new WrongArgumentsError();
   if (CURSOR_OPTIONS.has(name)) return { ...before, command: { ...command, [name]: value ?? true } };
-  if (!READ_PREFERENCES.includes(textOf(value)) || !isReadOnlyCommand(command)) throw new WrongArgumentsError();
+  if (!READ_PREFERENCES.includes(textOf(value)) || !isHarmlessRead(command)) throw new WrongArgumentsError();
   return { ...before, readPreference: textOf(value) };
 }
 

@@ -32,6 +32,8 @@ export type MongoshParseErrorCode =
   | 'repeated-key'
   | 'inexact-number'
   | 'arabic-digits'
+  | 'octal'
+  | 'date-without-new'
   | 'invalid-date'
   | 'invalid-value'
   | 'regex-flags'

@@ -26,8 +26,8 @@ test('words need no quotes, and a document needs no braces', () => {
       { 'address.city': 'New York', 'full name': "O'Brien", المدينة: 'درعا' },
     ],
     [
-      '{day: 2026-01-02, phone: 555-1234, at: 10:30, zip: 010}',
-      { day: '2026-01-02', phone: '555-1234', at: '10:30', zip: 10 },
+      '{day: 2026-01-02, phone: 555-1234, at: 10:30, zip: 019}',
+      { day: '2026-01-02', phone: '555-1234', at: '10:30', zip: 19 },
     ],
     [
       '{url: http://a.example/b#c, path: /usr/bin, og:title: a@b.c}',
@@ -103,6 +103,7 @@ test('what would become another value is refused, with the reason and the field'
   const refused = {
     syntax: ['[1]', '{a: ', 'open', '{a: 1, b}', '{a: }', '{a: 1 b: 2}', '{a: 1} {b: 2}', '{a: 1}, b: 2', '{a: >5}'],
     'arabic-digits': ['n: {$gte: ٥}', 'n: -۱۲'],
+    octal: ['zip: 010', 'n: NumberLong(0100)', 'at: new Date(2026, 010)'],
     'too-deep': [`{a: ${'['.repeat(5000)}}`],
     'repeated-key': ['{n: {$gt: 1}, "n": {$lt: 5}}'],
     'inexact-number': [

@@ -75,7 +75,7 @@ export function parseMongoshArray(typed: string, field: string): { readonly valu
   });
 }
 
-const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g;
+export const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g;
 const VOLATILE = /\b(?:Date\.now|Date|ISODate|ObjectId|UUID)\s*\(\s*\)/;
 const MAX_QUOTED = 200;
 
@@ -201,7 +201,13 @@ const KEYWORDS = new Map<string, unknown>([
 const isArithmetic = (word: string): boolean =>
   /^-?[\d.]+(?:(?:\s*\*\s*|\s+[-+/]\s+)-?[\d.]+)+$/.test(word) && !/(?<![\d.])0\d/.test(word);
 
+/** mongosh reads `010` as eight. Whoever typed it may mean ten, or text such as a postal code. */
+function refuseOctal({ source }: Pick<MongoshSyntaxNode, 'source'>): void {
+  if (/^[-+]?0+[1-7][0-7]+$/.test(source)) throw new MongoshParseError('octal', source);
+}
+
 function wordOf(word: string): unknown {
+  refuseOctal({ source: word });
   if (KEYWORDS.has(word)) return KEYWORDS.get(word);
   if (word === 'undefined') throw new MongoshParseError('undefined', word);
   if (scalars.isNumberLiteral(word)) return scalars.parseBsonNumber(word);
@@ -276,6 +282,7 @@ const CONSTRUCTORS: Readonly<Record<string, (...args: string[]) => unknown>> = {
 const WITHOUT_ARGUMENTS = new Set(['ObjectId', 'UUID', 'ISODate', 'Date', 'MinKey', 'MaxKey']);
 
 function constructed({ name, args, source }: MongoshSyntaxNode & { kind: 'call' }): unknown {
+  if (/^(?:Number|Int|Long|Double|Decimal|Timestamp|Date)/.test(name)) args.forEach(refuseOctal);
   const construct = CONSTRUCTORS[`${name}/${args.length}`];
   if (construct) return construct(...args.map(textOf));
   const [first, second] = args;

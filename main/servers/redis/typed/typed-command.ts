@@ -5,6 +5,7 @@ import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { hasSlot, slotOfKey } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess, RedisCommand } from '../redis-access.ts';
+import { isSecretSetting } from './reply-text.ts';
 
 // A command as somebody types it, split into words as `redis-cli` does: quotes keep blanks, and `"\x00"` is a byte.
 
@@ -24,6 +25,34 @@ export function parseRedisCommandLine(line: string): RedisCommand {
   }
   if (words.length === 0) throw appError('bad_request', 'redis.no-command');
   return words;
+}
+
+const CLIENT = /(?:^|[\s/\\'"])(?:redis|valkey|keydb)-cli\b/;
+const RUNS_PROGRAMS = /^(?:docker|docker-compose|podman|nerdctl|kubectl|oc|ssh|sudo|env|time|watch|xargs|(?:ba|z)?sh)$/;
+
+/** One command, and no line for a shell: its options name a server, a database or a password that would not be used, or would be recorded. */
+export function parseTypedRedisCommand(line: string): RedisCommand {
+  const command = parseRedisCommandLine(line);
+  const name = String(command[0]);
+  const bare = line.trim().replaceAll(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/gs, '""');
+  const isForShell =
+    !/^[a-z_][\w.-]*$/i.test(name) || CLIENT.test(RUNS_PROGRAMS.test(name) ? line : name) || /-cli\s+-/.test(bare);
+  if (isForShell || /[\r\n]|\s(?:\|\|?|&&)\s/.test(bare)) throw appError('bad_request', 'redis.line-ambiguous');
+  return command;
+}
+
+/** What stands in a plan stands in the journal and in the audit log, too. */
+export function carriesSecret(command: RedisCommand): boolean {
+  const words = command.map((word) => String(word).toUpperCase());
+  const [name = '', second = ''] = words;
+  if (name === 'ACL') return second === 'SETUSER' || (second === 'DRYRUN' && carriesSecret(command.slice(3)));
+  if (name === 'HELLO' || name === 'MIGRATE') return words.some((word) => /^AUTH2?$/.test(word));
+  const sets =
+    /^(?:(?:\w+\.)?CONFIG|SENTINEL|MODULE)$/.test(name) &&
+    words.slice(1, 3).some((word) => /^(?:SET|LOAD(?:EX)?)$/.test(word));
+  // To clear a replica's password is a cure, and tells no secret.
+  const isCleared = (at: number): boolean => /^(?:MASTER|PRIMARY)AUTH$/.test(words[at]!) && words[at + 1] === '';
+  return name === 'AUTH' || (sets && words.slice(0, -1).some((word, at) => isSecretSetting(word) && !isCleared(at)));
 }
 
 function bytesOf(quoted: string): Buffer {

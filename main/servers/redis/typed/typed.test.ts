@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatRedisReply, redactRedisReply } from './reply-text.ts';
-import { parseRedisCommandLine } from './typed-command.ts';
+import { isHarmlessRead } from './harmless-reads.ts';
+import { carriesSecret, parseRedisCommandLine, parseTypedRedisCommand } from './typed-command.ts';
 
 const words = (line: string): string[] => parseRedisCommandLine(line).map((word) => word.toString('latin1' as never));
 
@@ -12,6 +13,63 @@ test('a line is split as redis-cli does it', () => {
   assert.deepEqual(parseRedisCommandLine('GET ""')[1], Buffer.alloc(0));
   for (const wrong of ['GET "a', 'GET "a"b', "GET 'a", '', '   '])
     assert.throws(() => parseRedisCommandLine(wrong), { code: 'bad_request' }, wrong);
+});
+
+test('a line for a shell, or of several commands, is refused', () => {
+  for (const line of [
+    'redis-cli -a sesame -n 3 DEL a',
+    'valkey-cli FLUSHDB',
+    'docker exec -it redis redis-cli FLUSHDB',
+    'ssh cache-1 "redis-cli -n 3 FLUSHDB"',
+    'watch -n 1 /usr/bin/redis-cli INFO',
+    'REDISCLI_AUTH=sesame ./client GET a',
+    '127.0.0.1:6379[3]> DEL a',
+    '5 INCR a',
+    'DEL a\nGET b',
+    'DEL a && echo b',
+    'SMEMBERS a | wc -l',
+  ])
+    assert.throws(() => parseTypedRedisCommand(line), { id: 'redis.line-ambiguous' }, line);
+  for (const line of [
+    'SET tool redis-cli',
+    'SET a "b\nc | d"',
+    "RPUSH a '|' b",
+    'XREADGROUP GROUP g c STREAMS s >',
+    'GET a\n',
+  ])
+    assert.deepEqual(parseTypedRedisCommand(line), parseRedisCommandLine(line));
+});
+
+test('a read that can block the server or disturb a client is not harmless', () => {
+  const isHarmless = (line: string): boolean => isHarmlessRead(parseRedisCommandLine(line));
+  const harmful = [
+    ...['EVAL_RO "while true do end" 0', 'FCALL_RO f 0', 'LCS a b', 'LOLWUT 1000 200 200', 'TOUCH a', 'MEMORY PURGE'],
+    ...['SRANDMEMBER a -9999999999', 'HRANDFIELD a -9999999999', 'SCAN 0 MATCH a* COUNT 1000000000', 'ACL LOG RESET'],
+    ...['FT.CURSOR DEL i 1', 'FT.ALIASDEL a', 'FT.DICTDEL d w', 'FT.CONFIG SET TIMEOUT 1', 'AUTH a b', 'HELLO 3'],
+  ];
+  const harmless = [
+    ...[
+      'hgetall a',
+      'SCAN 0 MATCH count COUNT 1000',
+      'SRANDMEMBER a -5',
+      'MEMORY USAGE a',
+      'object freq a',
+      'SELECT 1',
+    ],
+    ...['ACL LOG 5', 'CLUSTER NODES', 'CONFIG GET *', 'FT.SEARCH i *', 'JSON.GET a', 'ZREVRANGEBYSCORE a 1 0', 'HELLO'],
+  ];
+  assert.deepEqual([harmful.filter(isHarmless), harmless.filter((line) => !isHarmless(line))], [[], []]);
+});
+
+test('a command with a password is told from one without', () => {
+  const carries = (line: string): boolean => carriesSecret(parseRedisCommandLine(line));
+  const secret = [
+    ...['AUTH a', 'HELLO 2 AUTH a b', 'ACL SETUSER a >b', 'CONFIG SET port 1 requirepass a', 'ACL DRYRUN a AUTH b'],
+    ...['SENTINEL SET m auth-pass a', 'SENTINEL CONFIG SET sentinel-pass a', 'FT.CONFIG SET OSS_GLOBAL_PASSWORD a'],
+    ...['MODULE LOADEX m.so CONFIG m.token a', 'CONFIG SET m.secret a', 'MIGRATE h 1 k 0 1 AUTH2 a b'],
+  ];
+  const plain = ['SET password a', 'CONFIG SET masterauth ""', 'CONFIG GET requirepass', 'SENTINEL SET m quorum 2'];
+  assert.deepEqual([secret.filter((line) => !carries(line)), plain.filter(carries)], [[], []]);
 });
 
 test('an answer is written as redis-cli writes it, and cannot act on a terminal', () => {

@@ -1,0 +1,73 @@
+// The typed commands that are answered without a plan and an audit record: they change nothing, and cost at most as much as the keys that they
+// name. The server's flag `readonly` says less. It is also on scripts, which may never end, on MEMORY PURGE before Redis 7, and on commands of
+// modules that end a cursor or delete an alias.
+
+import type { RedisCommand } from '../redis-access.ts';
+
+const listed = (...lines: readonly string[]): ReadonlySet<string> => new Set(lines.join(' ').split(' '));
+
+const COMMANDS = listed(
+  'ASKING COMMAND DBSIZE ECHO INFO LASTSAVE PING QUIT READONLY READWRITE ROLE SELECT TIME',
+  'DUMP EXISTS EXPIRETIME PEXPIRETIME PTTL RANDOMKEY TTL TYPE',
+  'BITCOUNT BITFIELD_RO BITPOS DIGEST GET GETBIT GETRANGE MGET PFCOUNT STRLEN SUBSTR',
+  'HEXISTS HEXPIRETIME HGET HGETALL HKEYS HLEN HMGET HPEXPIRETIME HPTTL HSCAN HSTRLEN HTTL HVALS',
+  'LINDEX LLEN LPOS LRANGE XLEN XPENDING XRANGE XREAD XREVRANGE',
+  'SCARD SDIFF SINTER SINTERCARD SISMEMBER SMEMBERS SMISMEMBER SSCAN SUNION',
+  'ZCARD ZCOUNT ZDIFF ZINTER ZINTERCARD ZLEXCOUNT ZMSCORE ZRANGE ZRANGEBYLEX ZRANGEBYSCORE ZRANK ZREVRANGE ZREVRANGEBYLEX',
+  'ZREVRANGEBYSCORE ZREVRANK ZSCAN ZSCORE ZUNION GEODIST GEOHASH GEOPOS GEORADIUS_RO GEORADIUSBYMEMBER_RO GEOSEARCH',
+  'ARCOUNT ARGET ARGETRANGE ARGREP ARINFO ARLASTITEMS ARLEN ARMGET ARNEXT AROP ARSCAN',
+  'VCARD VDIM VEMB VGETATTR VINFO VISMEMBER VLINKS VRANGE VSIM',
+  'JSON.ARRINDEX JSON.ARRLEN JSON.DEBUG JSON.GET JSON.MGET JSON.OBJKEYS JSON.OBJLEN JSON.RESP JSON.STRLEN JSON.TYPE',
+  'FT._LIST FT.DICTDUMP FT.EXPLAIN FT.EXPLAINCLI FT.HYBRID FT.INFO FT.PROFILE FT.SEARCH FT.SPELLCHECK FT.SUGGET FT.SUGLEN',
+  'FT.SYNDUMP FT.TAGVALS TS.GET TS.INFO TS.MGET TS.MRANGE TS.MREVRANGE TS.QUERYINDEX TS.RANGE TS.REVRANGE',
+  'BF.CARD BF.EXISTS BF.INFO BF.MEXISTS BF.SCANDUMP CF.COUNT CF.EXISTS CF.INFO CF.MEXISTS CF.SCANDUMP CMS.INFO CMS.QUERY',
+  'TOPK.COUNT TOPK.INFO TOPK.LIST TOPK.QUERY TDIGEST.BYRANK TDIGEST.BYREVRANK TDIGEST.CDF TDIGEST.INFO TDIGEST.MAX',
+  'TDIGEST.MIN TDIGEST.QUANTILE TDIGEST.RANK TDIGEST.REVRANK TDIGEST.TRIMMED_MEAN',
+);
+
+const SUBCOMMANDS: ReadonlyMap<string, ReadonlySet<string>> = new Map(
+  Object.entries({
+    ACL: 'CAT DRYRUN GETUSER LIST USERS WHOAMI',
+    CLIENT: 'GETNAME ID INFO LIST SETINFO SETNAME',
+    CLUSTER:
+      'COUNT-FAILURE-REPORTS COUNTKEYSINSLOT GETKEYSINSLOT INFO KEYSLOT LINKS MYID MYSHARDID NODES REPLICAS SHARDS SLAVES SLOTS SLOT-STATS',
+    CONFIG: 'GET',
+    'FT.CONFIG': 'GET HELP',
+    FUNCTION: 'LIST',
+    LATENCY: 'DOCTOR GRAPH HISTOGRAM HISTORY LATEST',
+    MEMORY: 'DOCTOR HELP MALLOC-STATS STATS USAGE',
+    MODULE: 'LIST',
+    OBJECT: 'ENCODING FREQ HELP IDLETIME REFCOUNT',
+    PUBSUB: 'CHANNELS',
+    SENTINEL:
+      'CKQUORUM GET-MASTER-ADDR-BY-NAME HELP INFO-CACHE MASTER MASTERS MYID PENDING-SCRIPTS REPLICAS SENTINELS SLAVES',
+    SLOWLOG: 'GET LEN',
+    XINFO: 'CONSUMERS GROUPS HELP STREAM',
+  }).map(([name, subcommands]) => [name, listed(subcommands)]),
+);
+
+/** With a larger count, SCAN blocks the server as KEYS does, and a negative count makes it repeat members until its memory is full. */
+const MAX_COUNT = 100_000;
+
+export function isHarmlessRead(command: RedisCommand): boolean {
+  const [name = '', ...rest] = command.map((word) => String(word).toUpperCase());
+  switch (name) {
+    case 'HELLO':
+    case 'LOLWUT':
+      return rest.length === 0;
+    case 'CLUSTERSCAN':
+    case 'SCAN':
+      return !rest.some((word, at) => rest[at - 1] === 'COUNT' && Number(word) > MAX_COUNT);
+    case 'HRANDFIELD':
+    case 'SRANDMEMBER':
+    case 'VRANDMEMBER':
+    case 'ZRANDMEMBER':
+      return !(Number(rest[1]) < -MAX_COUNT);
+    // An index has only a few cursors, which its applications need.
+    case 'FT.AGGREGATE':
+      return !rest.includes('WITHCURSOR');
+    default:
+      if (name === 'ACL' && rest[0] === 'LOG') return rest[1] !== 'RESET';
+      return COMMANDS.has(name) || SUBCOMMANDS.get(name)?.has(rest[0] ?? '') === true;
+  }
+}
