@@ -39,7 +39,7 @@ export interface Prepared {
   /** Absent: the job changes nothing. */
   goal?(target: Dump, source: Dump): Goal;
   /** The way back that the manual names, where the run prints none. */
-  wayBack?(runId: string): readonly string[];
+  wayBack?(ended: Ended): readonly string[] | undefined;
   /** Of a comparison: the entries that it covers. */
   readonly compares?: RegExp;
   /** Of a backup or an export: the entries that it has to hold, and how to read them back. */
@@ -180,11 +180,13 @@ export async function playCell(job: Job, hazard: Hazard, stage: Stage): Promise<
 
   const printed = (ended.json?.next ?? []).filter(({ command }) => job.offersWayBack && WAY_BACK.test(command));
   const ways: (readonly string[])[] = await Promise.all(printed.map(({ command }) => wordsOf(command)));
-  if (prepared.wayBack && (ended.code === 0 || ended.code === 7)) ways.push(prepared.wayBack(ended.json!.runId!));
+  const hasChanged = judge.differing(written('target'), evidence.after).length > 0;
+  const ofTheManual = ways.length === 0 && hasChanged && prepared.wayBack?.(ended);
+  if (ofTheManual) ways.push(ofTheManual);
   for (const way of ways) codes.push((await finish(marsad.start(...way))).code ?? 'killed');
   if (ways.length > 0) faults.push(...judge.notBack({ ...evidence, after: await target.dump() }));
   else if (ended.code !== 0) faults.push(...judge.neitherOldNorNew(evidence));
-  else if (job.offersWayBack) faults.push('it offers no way back');
+  if (ended.code === 0 && job.offersWayBack && printed.length === 0) faults.push('it offers no way back');
 
   const how = `${hazard.arrange?.length === 2 ? `without ${need}, ` : ''}exit codes ${codes.join(', ')}`;
   return { state: faults.length === 0 ? 'right' : 'WRONG', detail: [how, ...faults].join('\n    ') };

@@ -8,7 +8,7 @@ import type { Dump, Goal } from './judge.ts';
 import type { Work } from './link.ts';
 import { wordsOf } from './marsad.ts';
 import { textOf, type MongoSite } from './mongo-site.ts';
-import { brought, entriesOf, goalOf, range, spare } from './rows.ts';
+import { brought, entriesOf, goalOf, range, spare, undoRevert } from './rows.ts';
 
 type MongoJob = Job<MongoSite>;
 type MongoScene = Scene<MongoSite>;
@@ -196,7 +196,7 @@ export const MONGO_JOBS: Readonly<Record<string, MongoJob>> = {
       await marsad.must('run', 'backup.oplog-slice');
       return {
         words: ['run', 'backup.revert', `from=${from}`, `to=${to}`, 'collections=shop.orders'],
-        wayBack: (runId) => ['run', 'backup.revert', `undo=${runId}`],
+        wayBack: undoRevert,
         // What was written to other fields since then stays.
         goal: (before) =>
           new Map(

@@ -8,7 +8,7 @@ import type { Work } from './link.ts';
 import { USER, wordsOf } from './marsad.ts';
 import { BUSY_SLOTS, fillKeys, loadLibrary, selectionOf } from './redis-data.ts';
 import { ask, type Command, type RedisSite } from './redis-site.ts';
-import { brought, entriesOf, goalOf, spare } from './rows.ts';
+import { brought, entriesOf, goalOf, spare, undoRevert } from './rows.ts';
 
 type RedisJob = Job<RedisSite>;
 type RedisScene = Scene<RedisSite>;
@@ -95,6 +95,11 @@ const copy = (existing: string, words: string[], isAll = false): RedisJob => ({
     return {
       words: ['run', 'redis.copy-from', 'from=source', `keys=${patterns}`, `existing=${existing}`, ...words],
       goal: (before, from) => brought(existing, names, before, from),
+      wayBack({ json }) {
+        const set = json?.result?.['rescued'];
+        const back = [`redisKeys=${patterns}`, 'redisDatabase=0', 'redisConflict=replace', 'redisNewer=remove'];
+        return set ? ['run', 'backup.restore', `set=${set}`, 'what=redis', ...back] : undefined;
+      },
     };
   },
 });
@@ -186,7 +191,7 @@ const revert: RedisJob = {
     const wrong = await target.dump();
     return {
       words: ['run', 'backup.revert', `from=${from.toISOString()}`, `to=${to.toISOString()}`, 'what=redis'],
-      wayBack: (runId) => ['run', 'backup.revert', `undo=${runId}`],
+      wayBack: undoRevert,
       // A newer value stays.
       goal: (now) =>
         new Map([...right].filter(([name, value]) => wrong.get(name) !== value && now.get(name) === wrong.get(name))),

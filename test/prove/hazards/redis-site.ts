@@ -61,9 +61,14 @@ export async function openRedisSite(servers: TestServers, topology: Topology) {
   // Sentinel then learns of a promotion at once. Redis 6 rejects this command.
   if (sentinel) await Promise.allSettled([ask(sentinel, 'SENTINEL', 'DEBUG', 'info-period', 200)]);
 
-  async function ranges(asked: Node = nodes[0]!): Promise<{ from: number; to: number; node: Node }[]> {
-    if (!isCluster) return [{ from: 0, to: 16_383, node: sentinel ? await namedBySentinel() : asked }];
-    const reply = await ask<[number, number, [string, number]][]>(asked, 'CLUSTER', 'SLOTS');
+  /** A node that imports a slot does not learn of its new owner. */
+  async function informed(): Promise<Node[]> {
+    const views = isCluster ? await onAll('CLUSTER', 'NODES') : [];
+    return nodes.filter((_, at) => !views[at]?.includes('-<-'));
+  }
+  async function ranges(asked?: Node): Promise<{ from: number; to: number; node: Node }[]> {
+    if (!isCluster) return [{ from: 0, to: 16_383, node: sentinel ? await namedBySentinel() : nodes[0]! }];
+    const reply = await ask<[number, number, [string, number]][]>(asked ?? (await informed())[0]!, 'CLUSTER', 'SLOTS');
     return reply.map(([from, to, [, port]]) => ({ from, to, node: nodeAt(port) }));
   }
   async function owners(): Promise<(slot: number) => Node> {
@@ -75,7 +80,9 @@ export async function openRedisSite(servers: TestServers, topology: Topology) {
 
   async function isSettled(): Promise<boolean> {
     const views = await Promise.all(
-      nodes.map(async (node) => (await ranges(node)).map((range) => `${range.from} ${range.node.port}`).join()),
+      (await informed()).map(async (node) =>
+        (await ranges(node)).map((range) => `${range.from} ${range.node.port}`).join(),
+      ),
     );
     const states = await onAll('INFO', 'replication');
     const linked = states.filter((state) => state.includes('master_link_status:up')).length;
@@ -178,6 +185,7 @@ export async function openRedisSite(servers: TestServers, topology: Topology) {
         for (const [, slot] of (await ask(node, 'CLUSTER', 'NODES')).matchAll(/\[(\d+)-[<>]/g))
           await ask(node, 'CLUSTER', 'SETSLOT', slot!, 'STABLE');
       await onAll('CONFIG', 'RESETSTAT');
+      await settle();
     },
     dump: async (): Promise<Dump> =>
       new Map((await Promise.all((await primaries()).map((node) => using(node, dumpOf)))).flat()),

@@ -2,6 +2,7 @@
 
 import type { Side, Site } from './cell.ts';
 import { differing, type Dump, type Goal, type Wanted, type Writes } from './judge.ts';
+import type { Ended } from './marsad.ts';
 
 export const range = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => from + at);
 
@@ -32,3 +33,5 @@ export async function writesDuring(site: Site, write: () => Promise<unknown>): P
   const after = await site.dump();
   return new Map(differing(before, after).map((name) => [name, after.get(name)!]));
 }
+
+export const undoRevert = ({ json }: Ended) => ['run', 'backup.revert', `undo=${json?.runId}`];
