@@ -26,6 +26,13 @@ export type Evidence<Value> = Read<Value> | Unread;
 
 export const read = <Value>(value: Value, covers: Coverage = 'all'): Read<Value> => ({ state: 'read', value, covers });
 
+/** A sum that covers a part is a lower bound. */
+export const sumOfReadings = (readings: readonly Read<number>[]): Read<number> =>
+  read(
+    readings.reduce((sum, { value }) => sum + value, 0),
+    readings.every(({ covers }) => covers === 'all') ? 'all' : 'part',
+  );
+
 export const notTaken = (reason: Wording): Unread => ({ state: 'not-taken', reason });
 
 /** Any error other than a refusal or a missing answer is thrown, such as a cancellation. */

@@ -10,10 +10,11 @@ import { MARSAD_DATABASE } from '../servers/mongo/mongo-access.ts';
 import { runMemberCommand } from './mongo-command.ts';
 import { mongoOf } from './shared-reading.ts';
 import type { CheckStep, Reading, ServerContext } from './step.ts';
-import { failedCheckFromErrorKey, check } from './make-steps.ts';
+import { failedCheckFromErrorKey, check, unprovenCheck } from './make-steps.ts';
 import { errorPart } from '../kit/app-error.ts';
 import { readUserPrivileges } from '../servers/mongo/user-privileges.ts';
 import type en from './en.json';
+import { type Coverage } from '../kit/evidence.ts';
 
 const text = textsOf<typeof en>();
 
@@ -114,8 +115,10 @@ export async function findMissingPrivileges(
 }
 
 export const mongoPrivilegesCheck = (needs: readonly Need[]): CheckStep =>
-  checkStepOnPrimary('rights', async (_context, client) => {
+  checkStepOnPrimary('rights', async ({ profile }, client) => {
     const missing = await findMissingPrivileges(client, needs);
+    const signsIn = (profile.mongo?.username ?? profile.mongo?.signIn) !== undefined;
+    if (missing === null && signsIn) return unprovenCheck(text('rights.unlisted'));
     if (missing === null) return { ok: true, text: text('rights.open') };
     return missing.length === 0
       ? { ok: true, text: text('rights.ok') }
@@ -127,7 +130,7 @@ export async function memberWithLeastFreeDisk(
   context: ServerContext,
   members: readonly MemberName[],
   database = 'admin',
-): Promise<{ readonly node: string; readonly freeBytes: number } | undefined> {
+): Promise<{ readonly node: string; readonly freeBytes: number; readonly covers: Coverage } | undefined> {
   const frees = await Promise.all(
     members.map(async (member) => {
       // A separate check reports unreachable members. Here they only have no value.
@@ -137,7 +140,10 @@ export async function memberWithLeastFreeDisk(
       return { node: member.label, freeBytes: Number(stats?.['fsTotalSize']) - Number(stats?.['fsUsedSize']) };
     }),
   );
-  return frees.filter(({ freeBytes }) => Number.isFinite(freeBytes)).toSorted((a, b) => a.freeBytes - b.freeBytes)[0];
+  const known = frees
+    .filter(({ freeBytes }) => Number.isFinite(freeBytes))
+    .toSorted((a, b) => a.freeBytes - b.freeBytes);
+  return known[0] && { ...known[0], covers: known.length < frees.length ? 'part' : 'all' };
 }
 
 function lacking({ database, actions, role }: Need, privileges: readonly Document[]): readonly Wording[] {

@@ -72,7 +72,8 @@ async function readNotes(objects: ObjectStore, nowMs: number) {
   const sizes = await objects.folder(FOLDER).sizes();
   return Promise.all(
     [...sizes.keys()].map(async (name) => {
-      const atMs = Number(await objects.get(`${FOLDER}/${name}`, 64).catch(() => null));
+      // A note that cannot be read may be that of a running restore.
+      const atMs = Number(await objects.get(`${FOLDER}/${name}`, 64).catch(() => nowMs));
       return { name, isLapsed: !(Math.abs(nowMs - atMs) < LASTS_MS) };
     }),
   );

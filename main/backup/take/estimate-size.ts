@@ -2,7 +2,6 @@
 
 import type { MongoClient } from 'mongodb';
 import { formatAddress } from '../../../shared/address.ts';
-import { sum } from '../../../shared/backups/rto/restore-time.ts';
 import { cacheTotals } from '../../../shared/readings/cache-totals.ts';
 import { readCollectionTotals } from '../../servers/mongo/collections/collection-totals.ts';
 import { listUserDatabases } from '../../servers/mongo/collections/list-collections.ts';
@@ -11,21 +10,23 @@ import { mapSideBySide } from '../../servers/mongo/wire/distance.ts';
 import { readRedisWithRetry } from '../../servers/redis/reading/read-with-retry.ts';
 import type { ReplayContext } from '../context.ts';
 import { backupSourceOf } from '../mongo/copy/backup-source.ts';
+import { read, sumOfReadings, type Read } from '../../kit/evidence.ts';
 
-/** Uncompressed: what it takes at most. */
-export async function estimateMongoBackupBytes(context: ReplayContext): Promise<number> {
+/** Uncompressed: what it takes at most, unless the reading covers only a part. */
+export async function estimateMongoBackupBytes(context: ReplayContext): Promise<Read<number>> {
   const { client, member } = await backupSourceOf(context);
-  return withMongoErrors(formatAddress(member), async () => {
-    return sum(
+  return withMongoErrors(formatAddress(member), async () =>
+    sumOfReadings(
       await mapSideBySide(client, await listUserDatabases(client), 1, (database) => databaseBytes(client, database)),
-    );
-  });
+    ),
+  );
 }
 
 /** The role `backup` allows no dbStats, but the figures of collections. Who may see neither takes the backup without an estimate. */
-async function databaseBytes(client: MongoClient, database: string): Promise<number> {
+async function databaseBytes(client: MongoClient, database: string): Promise<Read<number>> {
   try {
-    return Number((await client.db(database).stats())['dataSize'] ?? 0);
+    const { dataSize } = await client.db(database).stats();
+    if (dataSize !== undefined) return read(Number(dataSize));
   } catch (error) {
     if (!isRefused(error)) throw error;
   }
@@ -35,11 +36,13 @@ async function databaseBytes(client: MongoClient, database: string): Promise<num
       if (type === 'collection') bytes += (await readCollectionTotals(client, { database, name })).sizeBytes;
   } catch (error) {
     if (!isRefused(error)) throw error;
+    return read(bytes, 'part');
   }
-  return bytes;
+  return read(bytes);
 }
 
-export async function estimateRedisBackupBytes({ redis, signal }: ReplayContext): Promise<number> {
+export async function estimateRedisBackupBytes({ redis, signal }: ReplayContext): Promise<Read<number>> {
   const { nodes, figures } = await readRedisWithRetry(redis!, signal);
-  return cacheTotals({ redisNodes: nodes, redisFigures: figures }).usedMemoryBytes ?? 0;
+  const { usedMemoryBytes } = cacheTotals({ redisNodes: nodes, redisFigures: figures });
+  return usedMemoryBytes === null ? read(0, 'part') : read(usedMemoryBytes);
 }

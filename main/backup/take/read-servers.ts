@@ -85,7 +85,7 @@ export function backUpRedis(
       ...context,
       redis,
     });
-    const total = await estimateRedisBackupBytes(context);
+    const { value: total } = await estimateRedisBackupBytes(context);
     const method = data.redisBy ?? 'psync';
     if (method === 'psync') observer.onWaitingForRdb();
     const nameOf = ({ node }: ShardBackupSource): string => formatAddress(node);
@@ -135,7 +135,7 @@ export function backUpMongo(
     // What was denied when the moment was chosen may be allowed by now, and is not in it.
     const kept = await keptMongo(context, part, source, allowed, observer);
     let startedMs = kept === null ? context.clock.now() : part.kept.mongo!.begunMs;
-    const [total, isOfShard, hasHistory] = await withMongoErrors(formatAddress(member), () =>
+    const [{ value: total }, isOfShard, hasHistory] = await withMongoErrors(formatAddress(member), () =>
       Promise.all([
         estimateMongoBackupBytes(context),
         isShard(first.client),

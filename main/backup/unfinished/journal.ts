@@ -259,7 +259,9 @@ function placeOf({ id, profileId, startedMs }: BackupJournalHeader, index: numbe
 export async function describeUnfinishedBackup(name: string, folder: string): Promise<UnfinishedBackup> {
   const setId = backupIdFromFolderName(name);
   const [{ sizeBytes, lastWriteMs }, read] = await Promise.all([folderSizeAndAge(folder), readBackupJournal(folder)]);
-  const reported = { name, setId, startedMs: startMsFromBackupId(setId), sizeBytes, lastWriteMs };
+  const startedMs = startMsFromBackupId(setId);
+  // A folder in which no file was seen is no older than its id. Retention deletes by this time.
+  const reported = { name, setId, startedMs, sizeBytes, lastWriteMs: lastWriteMs || startedMs };
   if (read === null) return { ...reported, profileId: null, holds: null, stopped: null, isNoted: false };
   const { begin, lines } = read;
   const last = <Each extends BackupJournalLineKind>(kind: Each) =>

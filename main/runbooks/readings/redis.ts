@@ -4,7 +4,6 @@ import { HIT_RATIO_GOAL } from '../../../shared/readings/totals.ts';
 import { readLookupOwner } from '../../inventory/lookups.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { redisFiguresByName, type RedisNode } from '../../../shared/model/redis.ts';
-import { sumIgnoringNulls } from '../../../shared/readings/cache-totals.ts';
 import { REDIS_READINGS, REDIS_RATIO_READINGS } from '../../../shared/readings/redis.ts';
 import { hitsAndMissesBetween } from '../../servers/redis/traffic/own-traffic.ts';
 import { numericInfoField, parseInfo, type RedisInfo } from '../../servers/redis/reading/parse-info.ts';
@@ -98,10 +97,10 @@ async function hitRate(context: RunbookContext): Promise<ReadingValue> {
 }
 
 async function evictedKeys(context: RunbookContext): Promise<ReadingValue> {
-  const evicted = (info: RedisInfo): number => numericInfoField(info, 'evicted_keys') ?? 0;
-  return {
-    value: sumIgnoringNulls((await twoLooks(context)).map(([before, after]) => evicted(after) - evicted(before))),
-  };
+  const evicted = (info: RedisInfo): number => numericInfoField(info, 'evicted_keys') ?? Number.NaN;
+  const samples = await twoLooks(context);
+  const value = samples.reduce((sum, [before, after]) => sum + evicted(after) - evicted(before), 0);
+  return samples.length === 0 || Number.isNaN(value) ? { value: null, why: readingWords('notTold') } : { value };
 }
 
 /** A node without maxmemory has no limit to be below. */

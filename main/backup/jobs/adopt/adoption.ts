@@ -32,6 +32,7 @@ import { isError } from '../../../../shared/errors/kinds.ts';
 import { parseBackupStoreIds } from '../../../../shared/backups/stores/store-ids.ts';
 import { failingStoreWarnings, findFailingStores, type SkippedStores } from '../failing-store.ts';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
+import { read } from '../../../kit/evidence.ts';
 
 const text = textsOf<BackupWords & TakeWords & AdoptRdbWords>();
 
@@ -155,7 +156,7 @@ export function dumpImportSteps(data: DumpImportPlanData, source: CheckStep, ado
     ...data.copies.filter((id) => !data.failing?.includes(id)).map(copyTargetStoreCheck),
     noConcurrentBackupCheck(data),
     ...(data.encrypts ? [encryptionKeyCheck(data)] : []),
-    storeFreeSpaceCheck(data, () => Promise.resolve(data.needsBytes)),
+    storeFreeSpaceCheck(data, () => Promise.resolve(read(data.needsBytes))),
     adopt,
     finaliseBackupStep(data),
     ...copyToOtherStoresSteps(data),

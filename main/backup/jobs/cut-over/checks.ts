@@ -19,6 +19,7 @@ import { memberWithLeastFreeDisk, checkStepOnPrimary } from '../../../steps/mong
 import type { CutOverWords } from '../word-keys.ts';
 import { sum } from '../../../../shared/backups/rto/restore-time.ts';
 import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
+import { unprovenCheck } from '../../../steps/make-steps.ts';
 
 const text = textsOf<CutOverWords>();
 
@@ -87,7 +88,10 @@ export const cutOverDiskSpaceCheck = ({ entries }: CutOverPlanData): CheckStep =
     const members = Object.values((await mongoReading(context)).members);
     const serving = members.filter(({ presence, arbiter }) => presence === 'live' && !arbiter);
     const least = await memberWithLeastFreeDisk(context, serving.map(toMemberName));
-    if (!least) return { ok: true, text: text('space.unknown', { neededBytes }) };
-    const ok = least.freeBytes > neededBytes * 1.2;
-    return { ok, text: text(ok ? 'space.ok' : 'space.short', { ...least, neededBytes }) };
+    const ok = !least || least.freeBytes > neededBytes * 1.2;
+    if (!least || (ok && least.covers === 'part')) return unprovenCheck(text('space.unknown', { neededBytes }));
+    return {
+      ok,
+      text: text(ok ? 'space.ok' : 'space.short', { ...least, neededBytes }),
+    };
   });

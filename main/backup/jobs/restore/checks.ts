@@ -38,7 +38,7 @@ import { mapConcurrently } from '../../../kit/at-once.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import type { CheckStep } from '../job.ts';
 import type { JobContext } from '../../context.ts';
-import { failedCheckFromErrorKey, failedCheckResult, check } from '../../../steps/make-steps.ts';
+import { failedCheckFromErrorKey, failedCheckResult, check, unprovenCheck } from '../../../steps/make-steps.ts';
 import { errorPart } from '../../../kit/app-error.ts';
 import { compileKeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
 import { redisClock } from '../../../servers/redis/clock.ts';
@@ -222,7 +222,7 @@ const persistenceCheck = (data: RestorePlanData): CheckStep =>
       const values = { node: formatAddress(node), nodes: counts.nothing.length, all: nodes.length };
       return { ok: true, text: text(data.redis!.saves ? 'redisAof.saves' : 'redisAof.none', values) };
     }
-    if (counts.unknown) return { ok: true, text: text('redisAof.unknown') };
+    if (counts.unknown) return unprovenCheck(text('redisAof.unknown'));
     if (!counts.file) return { ok: true, text: text('redisAof.off') };
     const manifest = await manifestOf(context, data);
     const files = new Set(manifest.redis?.shards.map(({ file }) => file));

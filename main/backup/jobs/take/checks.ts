@@ -22,6 +22,7 @@ import { storeFreeSpaceCheck } from './new-set.ts';
 import { errorWordingWithHint } from '../../../kit/app-error.ts';
 import { readRedisWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
 import type { TakeWords } from '../word-keys.ts';
+import { read, sumOfReadings, type Read } from '../../../kit/evidence.ts';
 
 const text = textsOf<TakeWords>();
 
@@ -75,8 +76,11 @@ export const redisBackupCoverageCheck = ({ redisFrom, redisBy, parameters }: Tak
 export const estimateBackupBytes = async (
   context: JobContext,
   { mongo, redis }: Pick<TakeBackupPlanData, 'mongo' | 'redis'>,
-): Promise<number> =>
-  (mongo ? await estimateMongoBackupBytes(context) : 0) + (redis ? await estimateRedisBackupBytes(context) : 0);
+): Promise<Read<number>> =>
+  sumOfReadings([
+    mongo ? await estimateMongoBackupBytes(context) : read(0),
+    redis ? await estimateRedisBackupBytes(context) : read(0),
+  ]);
 
 export const backupSpaceCheck = (data: TakeBackupPlanData): CheckStep =>
   storeFreeSpaceCheck(

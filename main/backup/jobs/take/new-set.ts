@@ -15,13 +15,15 @@ import { type NewBackupPlanData, backupInProgress, observeBackupCopied } from '.
 import { isStoreSkipped, type SkippedStores, unlessStoreFails } from '../failing-store.ts';
 import type { ActStep, CheckStep, StepContext, VerifyStep } from '../job.ts';
 import type { JobContext } from '../../context.ts';
-import { check } from '../../../steps/make-steps.ts';
+import { check, unprovenCheck } from '../../../steps/make-steps.ts';
 import { copyBackupToStore, verifyWholeBackup } from '../stored-set.ts';
 import { errorPart } from '../../../kit/app-error.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { BackupWords, TakeWords } from '../word-keys.ts';
 import { isError } from '../../../../shared/errors/kinds.ts';
 import { noteAwaitedCopies, noteDeliveredCopy } from '../../stores/missed-copies.ts';
+import { type Read } from '../../../kit/evidence.ts';
+import { stepOutcome } from '../../../steps/outcome.ts';
 
 const text = textsOf<BackupWords & TakeWords>();
 
@@ -77,15 +79,17 @@ const SPACE_MARGIN = 1.2;
 
 export const storeFreeSpaceCheck = (
   { store }: Pick<NewBackupPlanData, 'store'>,
-  bytesOf: (context: JobContext) => Promise<number>,
+  bytesOf: (context: JobContext) => Promise<Read<number>>,
   madeFree: (context: JobContext) => Promise<number> = async () => 0,
 ): CheckStep =>
   check('space', async (context) => {
     const { kind, place } = await context.backups.find(store);
     if (kind !== 'local') return { ok: true, text: text('space.bucket', { place }) };
     const { freeBytes: free, reserveBytes: reserve } = await context.backups.store(store);
-    const need = Math.max(0, Math.ceil((await bytesOf(context)) * SPACE_MARGIN) - (await madeFree(context)));
+    const { value: bytes, covers } = await bytesOf(context);
+    const need = Math.max(0, Math.ceil(bytes * SPACE_MARGIN) - (await madeFree(context)));
     const ok = free >= need + reserve;
+    if (ok && covers === 'part') return unprovenCheck(text('space.unknown', { free }));
     return { ok, text: text(ok ? 'space.ok' : 'space.short', { free, need, reserve }) };
   });
 
@@ -144,7 +148,7 @@ export const readBackNewBackupStep = (
     const read = await verifyWholeBackup(context, id, files, 'backup.take', priority).catch(unlessArchived);
     if (read === null) {
       await context.record(VERIFIED, null);
-      return text('read.archived');
+      return stepOutcome('unproven', text('read.archived'));
     }
     const { verified, reading } = read;
     if (await store.has(id)) await store.recordVerification(id, { verified });

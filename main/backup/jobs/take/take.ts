@@ -106,18 +106,24 @@ export const takeBackupJob = defineJob({
 /** A size that cannot be read is left out: the checks say why. */
 async function sizesOf(context: JobContext, { mongo, redis }: TakeBackupPlanData): Promise<readonly RunMeasure[]> {
   const sizes = await Promise.allSettled([
-    mongo ? estimateMongoBackupBytes(context) : 0,
-    redis ? estimateRedisBackupBytes(context) : 0,
+    mongo ? estimateMongoBackupBytes(context) : null,
+    redis ? estimateRedisBackupBytes(context) : null,
   ]);
   const labels = [text('outcome.mongoBytes'), text('outcome.redisBytes')];
   return sizes.flatMap((size, index) =>
-    size.status === 'fulfilled' && size.value > 0 ? [{ label: labels[index]!, value: size.value, unit: 'bytes' }] : [],
+    size.status === 'fulfilled' && size.value?.covers === 'all' && size.value.value > 0
+      ? [{ label: labels[index]!, value: size.value.value, unit: 'bytes' }]
+      : [],
   );
 }
 
 /** A service that keeps its memory out of INFO also withholds PSYNC. If Redis cannot be read at all, the checks say so. */
 async function isRedisSizeUnknown(context: JobContext, { redis, redisBy }: TakeBackupPlanData): Promise<boolean> {
-  return Boolean(redis) && redisBy === 'scan' && (await estimateRedisBackupBytes(context).catch(() => null)) === 0;
+  return (
+    Boolean(redis) &&
+    redisBy === 'scan' &&
+    (await estimateRedisBackupBytes(context).catch(() => null))?.covers === 'part'
+  );
 }
 
 function redisWarning({ redisBy, commands }: TakeBackupPlanData): Text {

@@ -9,7 +9,7 @@ import { parseClusterNodes } from '../../../servers/redis/reading/parse-cluster-
 import { attachedReplicas } from '../../../servers/redis/reading/parse-info.ts';
 import type { RunbookContext, Step } from '../../../runbooks/engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
-import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { check, journalledAct, unprovenCheck } from '../../../steps/make-steps.ts';
 import { defineRunbook, concludeWith, wordsIn } from '../../../runbooks/parts.ts';
 import { formatRedisCliCommand } from '../../../runbooks/redis/nodes/redis-cli.ts';
 import {
@@ -124,7 +124,7 @@ async function mayTakeSlots(context: RunbookContext, { server }: RequestHoldPlan
     return { ok, text: text(ok ? 'rights.ok' : 'rights.not') };
   } catch (error) {
     if (!(error instanceof AppError) || ['unreachable', 'timeout'].includes(error.code)) throw error;
-    return { ok: true, text: text('rights.unread') }; // before Redis 7, or a user without ACL
+    return unprovenCheck(text('rights.unread')); // before Redis 7, or a user without ACL
   }
 }
 
@@ -137,6 +137,7 @@ const AT_RISK = new Set(
 
 async function commandsAtRisk(context: RunbookContext, { server }: RequestHoldPlanData): Promise<Reading> {
   const used = parseCommandStats(await readRedisInfoAt(context, server, 'commandstats')).map(({ name }) => name);
+  if (used.length === 0) return unprovenCheck(text('commands.unread'));
   const names = used.filter((name) => AT_RISK.has(name)).map((name) => name.toUpperCase());
   const said =
     names.length === 0 ? text('commands.none') : text('commands.some', { names: names.toSorted().join(', ') });

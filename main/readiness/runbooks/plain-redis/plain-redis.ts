@@ -5,7 +5,7 @@ import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisReading } from '../../../steps/shared-reading.ts';
 import type { Step } from '../../../runbooks/engine/runbook.ts';
-import { check } from '../../../steps/make-steps.ts';
+import { check, unprovenCheck } from '../../../steps/make-steps.ts';
 import { defineRunbook, concludeWith, wordsIn } from '../../../runbooks/parts.ts';
 import { readUnjoinedNode } from '../../../runbooks/redis/nodes/outsider.ts';
 import {
@@ -61,7 +61,7 @@ export const disableClusterModeRunbook = defineRunbook({
     check('clients', async (context) => {
       const { cluster, untold } = await appsByRedisClientMode(context);
       if (cluster.length > 0) return { ok: false, text: text('clients.cluster', { names: someOf(cluster) }) };
-      if (untold.length > 0) return { ok: true, text: text('clients.untold', { names: someOf(untold) }) };
+      if (untold.length > 0) return unprovenCheck(text('clients.untold', { names: someOf(untold) }));
       return { ok: true, text: text('clients.ok') };
     }),
     ...modeChangeRestartSteps(data, redisModeChangeRestart(data, 'alone')),

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import type { Step } from '../../../runbooks/engine/runbook.ts';
-import { check } from '../../../steps/make-steps.ts';
+import { check, unprovenCheck } from '../../../steps/make-steps.ts';
 import { defineRunbook, concludeWith, wordsIn } from '../../../runbooks/parts.ts';
 import { redisRebalanceRunbook } from '../../../runbooks/redis/rebalance/rebalance.ts';
 import { recentBackupCheck, appsByRedisClientMode, YES_OR_STOP_ANSWERS } from '../road-parts.ts';
@@ -59,7 +59,7 @@ export const spreadSlotsRunbook = defineRunbook({
       check('cluster-clients', async (context) => {
         const { standalone, untold, cluster } = await appsByRedisClientMode(context);
         if (standalone.length > 0) return { ok: false, text: text('clients.plain', { names: someOf(standalone) }) };
-        if (untold.length > 0 || cluster.length === 0) return { ok: true, text: text('clients.untold') };
+        if (untold.length > 0 || cluster.length === 0) return unprovenCheck(text('clients.untold'));
         return { ok: true, text: text('clients.ok', { names: someOf(cluster) }) };
       }),
       ...(inLab ? [] : [others]),

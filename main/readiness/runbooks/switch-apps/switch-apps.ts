@@ -24,7 +24,7 @@ import {
   drainOrUndrainStep,
 } from '../../../web/runbooks/apps/traffic.ts';
 import { defineRunbook, concludeWith, DurationUpToFiveMinutes, wordsIn } from '../../../runbooks/parts.ts';
-import { journalledAct } from '../../../steps/make-steps.ts';
+import { journalledAct, unprovenCheck } from '../../../steps/make-steps.ts';
 import { requireLabControl, readAppDriverModes, YES_OR_STOP_ANSWERS, type AppDriverModes } from '../road-parts.ts';
 import type en from './en.json';
 import type runbooksEn from '../en.json';
@@ -149,5 +149,5 @@ async function isSwitched(context: RunbookContext, app: NginxUpstreamServer, wan
   const uses = await readAppDriverModes(context, app);
   if (hasAll(uses, wanted)) return { ok: true, text: text('new.ok') };
   const isOld = KINDS.some((kind) => wanted[kind] !== undefined && uses[kind] === 'standalone');
-  return { ok: !isOld, text: text(isOld ? 'new.old' : 'new.untold') };
+  return isOld ? { ok: false, text: text('new.old') } : unprovenCheck(text('new.untold'));
 }

@@ -7,7 +7,7 @@ import { isReplicationLoginValid } from '../../../servers/redis/acl/node-logins.
 import { redisOf } from '../../../steps/shared-reading.ts';
 import type { CheckStep, RunbookContext, StepContext } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
-import { check } from '../../../steps/make-steps.ts';
+import { check, unprovenCheck } from '../../../steps/make-steps.ts';
 import { testFreshNodeLogins } from '../nodes/passwords.ts';
 import { clientsOfAclUser, readNodeAclStates, unresponsiveNodes, type NodeAclState, isOfServers } from './acl-nodes.ts';
 import { desiredAclUserByNode, aclChangeClientImpact, type AclUserPlanData } from './plan.ts';
@@ -76,7 +76,7 @@ async function staysSignedIn(
     if (isKept === false) return { ok: false, text: text('marsad.password', { user: data.user }) };
     isSure &&= isKept === true;
   }
-  return { ok: true, text: text(isSure ? 'marsad.ok' : 'marsad.later') };
+  return isSure ? { ok: true, text: text('marsad.ok') } : unprovenCheck(text('marsad.later'));
 }
 
 /** Null: a plan may not know the password of the connection. Then the run finds out, before it changes anything. */

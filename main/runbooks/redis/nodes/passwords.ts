@@ -9,6 +9,7 @@ import type { ServerName } from './meeting.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import { readOnlySessionError } from '../../../servers/connect/server-error.ts';
 import type en from './en.json';
+import { unprovenCheck } from '../../../steps/make-steps.ts';
 
 const text = textsOf<typeof en>();
 
@@ -19,7 +20,7 @@ export async function checkReplicationAuth(context: RunbookContext, servers: rea
   } catch (error) {
     // A user who may not read settings may add nodes all the same: the link of the replica tells later.
     if (!(error instanceof AppError) || !['denied', 'unsupported'].includes(error.code)) throw error;
-    return { ok: true, text: text('password.unread') };
+    return unprovenCheck(text('password.unread'));
   }
 }
 

@@ -15,15 +15,16 @@ import {
 } from '../../../servers/redis/acl/user-differences.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { runbookOffer } from '../../../steps/make-steps.ts';
-import { harmfulFinding, warningFinding, type ClientImpactFinding } from './findings.ts';
+import { harmfulFinding, warningFinding, type ClientImpactFinding, unreadFinding } from './findings.ts';
 import type { NodeConfigSnapshot } from './node-traits.ts';
+import { parseCommandStats } from '../../../servers/redis/traffic/command-stats.ts';
 
 export async function aclMismatchFindings(
   redis: RedisAccess,
   serving: NodeConfigSnapshot,
   node: NodeConfigSnapshot,
 ): Promise<readonly ClientImpactFinding[]> {
-  if (serving.users === null || node.users === null) return [warningFinding('usersUnread', {})];
+  if (serving.users === null || node.users === null) return [unreadFinding('usersUnread', {})];
   const refused = await aclUsersLosingAccess(redis, [serving, node], serving.users, node.users);
   return refused.map(({ user, kind }) => ({
     ...(kind === 'unusedRules' ? warningFinding : harmfulFinding)(
@@ -56,8 +57,10 @@ export async function aclUsersLosingAccess(
   });
   if (tables === null) return differences;
   const known = commandsOnAllServers(tables);
+  const sent = new Set(parseCommandStats(nodes[0].info).map(({ name }) => name));
+  // Without the counters, any command may be in use.
   const isUnused = (right: string): boolean =>
-    known.has(right) && (OF_TOOLS.test(right) || !nodes[0].info.has(`cmdstat_${right}`));
+    known.has(right) && (OF_TOOLS.test(right) || (sent.size > 0 && !sent.has(right)));
   return differences.flatMap(({ user, kind }): readonly AclUserLosingAccess[] => {
     if (kind !== 'rules') return [{ user, kind }];
     const granted = splitAclRules(effectiveAclRules(after.get(user)!.rules, tables.at(-1)!, known));
@@ -107,7 +110,8 @@ export async function missingCommandFindings(
   serving: NodeConfigSnapshot,
   node: NodeConfigSnapshot,
 ): Promise<readonly ClientImpactFinding[]> {
-  const counted = [...serving.info].flatMap(([field]) => /^cmdstat_([^|]+)/.exec(field)?.[1] ?? []);
+  const counted = parseCommandStats(serving.info).map(({ name }) => name.split('|')[0]!);
+  if (counted.length === 0) return [unreadFinding('commandsUnread', { node: serving.label })];
   const used = [...new Set(counted)].filter((name) => !ADMIN_COMMANDS.test(name));
   // INFO counts a renamed command under its original name, which `serving` does not know either.
   const lacking = await commandsUnknownToNode(redis, node.id, used);

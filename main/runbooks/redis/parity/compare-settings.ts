@@ -6,7 +6,7 @@ import { attachedReplicas, numericInfoField } from '../../../servers/redis/readi
 import { runbookOffer } from '../../../steps/make-steps.ts';
 import { normaliseSettingValue, classifyRedisSetting } from '../configure/settings.ts';
 import { isOlderRedisVersion } from '../nodes/outsider.ts';
-import { harmfulFinding, warningFinding, type ClientImpactFinding } from './findings.ts';
+import { harmfulFinding, warningFinding, type ClientImpactFinding, unreadFinding } from './findings.ts';
 import { canEvict, isEvictingCache, isNearMaxmemory, parseNodeMemoryUsage } from './memory.ts';
 import { numericSetting, minReplicasToWrite, type NodeConfigSnapshot } from './node-traits.ts';
 
@@ -147,7 +147,7 @@ const replication: Comparison = (serving, node, role) => {
 };
 
 const otherSettings: Comparison = (serving, node) => {
-  if (serving.settings === null || node.settings === null) return [warningFinding('settingsUnread', {})];
+  if (serving.settings === null || node.settings === null) return [unreadFinding('settingsUnread', {})];
   const settings = changedSettings(serving.settings, node.settings);
   return settings.length === 0
     ? []

@@ -9,6 +9,7 @@ import { wordsIn } from '../../parts.ts';
 import type { DeclaredSideEffect } from '../../../steps/intents.ts';
 import type en from './en.json';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
+import { unprovenCheck } from '../../../steps/make-steps.ts';
 
 const text = textsOf<typeof en>();
 
@@ -16,6 +17,8 @@ export interface ClientImpactFinding {
   /** Warnings are part of the plan's hash, so this holds no figure that changes by itself. */
   readonly text: Text;
   readonly isHarmful: boolean;
+  /** It names something that could not be read or compared. */
+  readonly isUnread?: true;
   /** The ACL user that it is about. */
   readonly user?: string;
   readonly offer?: SuggestedRunbook;
@@ -52,6 +55,8 @@ export const warningFinding: typeof harmfulFinding = (...finding) => ({
   isHarmful: false,
 });
 
+export const unreadFinding: typeof harmfulFinding = (...finding) => ({ ...warningFinding(...finding), isUnread: true });
+
 /** The findings that do not block. */
 export function clientImpactWarnings(
   findings: readonly ClientImpactFinding[],
@@ -65,6 +70,7 @@ export function clientImpactCheckResult(
   { impact }: WithClientImpactPolicy,
 ): Reading {
   const blocking = impact === 'accept' ? [] : findings.filter(({ isHarmful }) => isHarmful);
+  if (blocking.length === 0 && findings.some(({ isUnread }) => isUnread)) return unprovenCheck(text('impact.unproven'));
   if (blocking.length === 0) return { ok: true, text: text(findings.length === 0 ? 'impact.none' : 'impact.warned') };
   return {
     ok: false,

@@ -17,6 +17,7 @@ import {
   clientImpactWarnings,
   type ClientImpactFinding,
   type WithClientImpactPolicy,
+  unreadFinding,
 } from './findings.ts';
 import { parseNodeMemoryUsage } from './memory.ts';
 import { minReplicasToWrite, readNodeConfigSnapshot } from './node-traits.ts';
@@ -100,7 +101,7 @@ export async function findingsUnlessUnreachable(
     return await find();
   } catch (error) {
     if (!(error instanceof AppError) || ['internal', 'cancelled'].includes(error.code)) throw error;
-    return [warningFinding('unread', { node: label })];
+    return [unreadFinding('unread', { node: label })];
   }
 }
 

@@ -12,7 +12,7 @@ import { redisOf } from '../../../steps/shared-reading.ts';
 import type { RedisReading } from '../../../servers/redis/redis-access.ts';
 import type { ActStep, RunbookContext, Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
-import { check, runbookOffer } from '../../../steps/make-steps.ts';
+import { check, runbookOffer, unprovenCheck } from '../../../steps/make-steps.ts';
 import { defineRunbook, concludeWith, majorityOf, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { verifyNodesAgreeStep } from '../agreement/agreement.ts';
 import { isNodeConfirmedDown } from '../failover/plan.ts';
@@ -108,7 +108,7 @@ function ownerReading({ nodes, figures, summary }: RedisReading, { id, label }: 
 /** Keys on a primary without slots may be the only copies: a move that was cut leaves such. Those of a replica are its primary's. */
 async function holdsNothing(context: RunbookContext, { node, server }: RemoveNodePlanData): Promise<Reading> {
   const { nodes } = await clusterReading(context);
-  if (nodes[node.id]?.presence !== 'live' || server === null) return { ok: true, text: text('keys.silent') };
+  if (nodes[node.id]?.presence !== 'live' || server === null) return unprovenCheck(text('keys.silent'));
   if (nodes[node.id]?.role === 'replica') return { ok: true, text: text('keys.copies') };
   if (nodes[node.id]!.ranges.length > 0) return { ok: true, text: text('keys.own') };
   const { keys } = await readUnjoinedNode(context, server.label);

@@ -15,7 +15,7 @@ import {
   checkSentinelsUnanimous,
 } from '../sentinels/group.ts';
 import { newPrimaryClientImpact, type SentinelFailoverPlanData } from './plan.ts';
-import { runbookOffer } from '../../../steps/make-steps.ts';
+import { runbookOffer, unprovenCheck } from '../../../steps/make-steps.ts';
 import { mayHoldOwnKeys, readRedisCopy } from '../../copies/server-copy.ts';
 import type en from './en.json';
 
@@ -81,7 +81,10 @@ async function isNoneAhead(
   const copies = read.filter((copy) => copy !== null).toSorted((a, b) => b.offset - a.offset);
   const chosen = copies.find(({ address }) => successors.some(({ label }) => label === address));
   const ahead = chosen && copies.find((copy) => copy.offset > chosen.offset && mayHoldOwnKeys(copy, chosen));
-  if (!ahead) return { ok: true, text: text('lag.skipped') };
+  if (!ahead)
+    return chosen && !read.includes(null)
+      ? { ok: true, text: text('lag.skipped') }
+      : unprovenCheck(text('lag.uncompared'));
   const parameters = {
     primary: ahead.address,
     replicas: copies.map(({ address }) => address).join(','),

@@ -9,7 +9,7 @@ import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
 import { nullIfUnreadable } from '../../engine/harm/sample.ts';
 import type { RunbookContext, Step, StepContext } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
-import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { check, journalledAct, unprovenCheck } from '../../../steps/make-steps.ts';
 import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
@@ -174,7 +174,9 @@ async function canTakeTheirRoles(context: RunbookContext, { primary, replicas }:
     )
       return { ok: false, text: text('able.login', { server, primary }) };
   }
-  return { ok: true, text: text('able.ok') };
+  const isUnread =
+    replicas.some((label) => label !== primary) && (users === null || nodes.some(({ settings }) => settings === null));
+  return isUnread ? unprovenCheck(text('able.unread')) : { ok: true, text: text('able.ok') };
 }
 
 async function repoint(context: StepContext, data: SetPrimaryPlanData): Promise<Text | undefined> {

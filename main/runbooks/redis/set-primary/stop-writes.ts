@@ -12,6 +12,8 @@ import { isOlderRedisVersion } from '../nodes/outsider.ts';
 import { numericSetting, readNodeConfigSnapshot, type NodeConfigSnapshot } from '../parity/node-traits.ts';
 import { aclAllowsCommand } from '../../../servers/redis/acl/acl-rules.ts';
 import type en from './en.json';
+import { parseCommandStats } from '../../../servers/redis/traffic/command-stats.ts';
+import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 
 const text = textsOf<typeof en>();
 
@@ -48,11 +50,12 @@ export async function planWriteStops(
   return (await Promise.all(stops)).flat();
 }
 
-/** Under Sentinels, a server that has run no script is spared the pause. */
+/** Under Sentinels, a server whose counters show no script is spared the pause. */
 async function needsPause(context: RunbookContext, { id, info }: NodeConfigSnapshot): Promise<boolean> {
   if (!letsScriptsIgnoreMinReplicas(info.get('redis_version') ?? '6')) return false;
   if (!context.profile.redis?.sentinel) return true;
-  return /^cmdstat_eval/m.test(String(await redisOf(context).command(id, ['INFO', 'commandstats'])));
+  const sent = parseCommandStats(parseInfo(String(await redisOf(context).command(id, ['INFO', 'commandstats']))));
+  return sent.length === 0 || sent.some(({ name }) => name.startsWith('eval'));
 }
 
 const commandsOf = ({ isPaused }: WriteStop): readonly (readonly string[])[] => (isPaused ? [STOP, PAUSE] : [STOP]);

@@ -6,6 +6,7 @@ import { textsOf } from '../../../../../shared/text.ts';
 import type { Reading } from '../../../../steps/step.ts';
 import type { JobContext } from '../../../context.ts';
 import type { RestoreWords } from '../../word-keys.ts';
+import { unprovenCheck } from '../../../../steps/make-steps.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -18,8 +19,10 @@ export async function checkByTrialRestore(
   bytes: number,
   trial: (context: JobContext) => Promise<Reading>,
 ): Promise<Reading> {
-  const later = { ok: true, text: text('trial.later') };
-  if (bytes > LARGEST_TRIAL_BYTES || 'runId' in context) return later;
+  // In a run, a later step has the evidence.
+  if ('runId' in context) return { ok: true, text: text('trial.later') };
+  const later = unprovenCheck(text('trial.later'));
+  if (bytes > LARGEST_TRIAL_BYTES) return later;
   const busy = new AbortController();
   const open: JobContext['scratch']['open'] = (options) =>
     context.scratch.open({ ...options, onWaiting: () => busy.abort() });
