@@ -32,7 +32,7 @@ import {
   type IndexDefinition,
   type IndexMatch,
 } from '../../servers/mongo/queries/same-index.ts';
-import { bsonToNumber } from '../../servers/mongo/reading/set-status.ts';
+import { bsonToNumber, isShard } from '../../servers/mongo/reading/set-status.ts';
 import {
   mongoScanClient,
   queryEachMongoMember,
@@ -107,7 +107,8 @@ export async function readIndexes(
       // A member that did not tell may be the one that uses it.
       uses: [...uses, ...asked.unread.map(() => null), ...unseen],
       idle: await findIneffectiveTtlIndexes(collectionOf(await mongoScanClient(session), namespace), specs),
-      shardKey: shardKeys.get(namespace) ?? null,
+      // Every index begins with an empty key, so none is called spare while the shard keys are unknown.
+      shardKey: shardKeys === null ? [] : (shardKeys.get(namespace) ?? null),
       stopped,
       nowMs: atMs,
     });
@@ -137,15 +138,15 @@ async function listCollections(mongo: MongoAccess, known: readonly string[]): Pr
   return mongo.readCollections('in-turn').then(Object.keys, () => known); // who did not answer is named by the members
 }
 
-/** A shard keeps them, by namespace: its balancer and its orphans need an index that begins with them, and counts as no use. */
-async function shardKeysOf(client: MongoClient): Promise<ReadonlyMap<string, LiveIndex['key']>> {
-  const found = await client
-    .db('config')
-    .collection<{ _id: string; key: Document }>('cache.collections')
-    .find({}, { projection: { key: 1 }, ...MONGO_INSPECT_READ_OPTIONS })
-    .toArray()
-    .catch(() => []); // where nobody may look there, it is mostly no shard
-  return new Map(found.map(({ _id, key }) => [_id, parseLiveIndex({ key }).key]));
+/** A shard keeps them, by namespace: its balancer and its orphans need an index that begins with them, and counts as no use. Null: a shard does not tell. */
+async function shardKeysOf(client: MongoClient): Promise<ReadonlyMap<string, LiveIndex['key']> | null> {
+  try {
+    const cache = client.db('config').collection<{ _id: string; key: Document }>('cache.collections');
+    const found = await cache.find({}, { projection: { key: 1 }, ...MONGO_INSPECT_READ_OPTIONS }).toArray();
+    return new Map(found.map(({ _id, key }) => [_id, parseLiveIndex({ key }).key]));
+  } catch {
+    return (await isShard(client).catch(() => true)) ? null : new Map();
+  }
 }
 
 /** None for a collection that is declared and not made yet, or is a view. Null: the server refuses to list them. */

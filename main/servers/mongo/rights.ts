@@ -19,7 +19,7 @@ const MONITOR: Omit<Right, 'action'> = { role: 'clusterMonitor' };
 const MANAGE: Omit<Right, 'action'> = { role: 'clusterManager' };
 
 /** By command, or by the stage of an aggregation that asks for more than reading. */
-const RIGHTS: Readonly<Record<string, Right>> = {
+export const RIGHTS: Readonly<Record<string, Right>> = {
   find: READ,
   aggregate: READ,
   count: READ,
@@ -59,7 +59,7 @@ const RIGHTS: Readonly<Record<string, Right>> = {
   replSetStepUp: { action: 'replSetStateChange', ...MANAGE },
   replSetFreeze: { action: 'replSetStateChange', ...MANAGE },
   replSetReconfig: { action: 'replSetConfigure', ...MANAGE },
-  replSetResizeOplog: { action: 'replSetResizeOplog', ...MANAGE },
+  replSetResizeOplog: { action: 'replSetResizeOplog', role: 'hostManager' },
   getParameter: { action: 'getParameter', ...MONITOR },
   getLog: { action: 'getLog', ...MONITOR },
   hostInfo: { action: 'hostInfo', ...MONITOR },

@@ -1,7 +1,7 @@
 // Preconditions of a cut-over: no collection has moved since the plan, the restored collections are unchanged and have
 // the indexes and validators of the live ones, and the user may rename collections.
 
-import { someOf, textsOf } from '../../../../shared/text.ts';
+import { textsOf } from '../../../../shared/text.ts';
 import { isInStagingDatabase, type CutOverPlanData, type CutOverEntry } from '../../mongo/in-place/cut-over-plan.ts';
 import { withExpiry } from '../../../servers/mongo/collections/expiry.ts';
 import { readCollectionsOfDatabases } from '../../../servers/mongo/collections/list-collections.ts';
@@ -75,7 +75,7 @@ export const indexesAndValidatorsCheck = ({ entries, acceptDifferences }: CutOve
 function judged(id: 'counts' | 'same' | 'still', wrong: readonly string[], count: number, isAccepted = false): Reading {
   if (wrong.length === 0) return { ok: true, text: text(`${id}.ok`, { count }) };
   const key = isAccepted && id !== 'still' ? (`${id}.accepted` as const) : (`${id}.not` as const);
-  return { ok: isAccepted, text: text(key, { names: someOf(wrong), count: wrong.length }) };
+  return { ok: isAccepted, text: text(key, { names: wrong.join(', '), count: wrong.length }) };
 }
 
 /** Each collection takes twice its space on every member until its copy is complete. */

@@ -101,7 +101,7 @@ export async function planRestoreFromBackup(
 function notRenamed(manifest: Manifest, mongo: NonNullable<RestorePlanData['mongo']>): readonly Text[] {
   const chosen = mongo.only ?? collectionsToRestore(manifest, mongo).map(namespaceOf);
   const others = chosen.filter((namespace) => mongo.names?.[namespace] === undefined);
-  return others.length === 0 ? [] : [text('warning.notRenamed', { names: someOf(others) })];
+  return others.length === 0 ? [] : [text('warning.notRenamed', { names: others.join(', ') })];
 }
 
 function wayBackKey({ mongo, redis }: RestorePlanData): Parameters<typeof text>[0] {

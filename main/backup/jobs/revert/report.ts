@@ -176,7 +176,7 @@ export async function reportDoubts(
   const more = [...new Set(unsure.slice(MOST_SENTENCES).map(({ container }) => container))];
   if (more.length > 0) await context.missing('unsure', text('missing.moreUnsure', { names: more.join(', ') }));
   // A wider window would take usual writes too, so each group gets a window of its own.
-  for (const group of outsideWindow.slice(0, MOST_SENTENCES).filter(({ reason }) => reason !== 'not-revertible')) {
+  for (const group of outsideWindow.filter(({ reason }) => reason !== 'not-revertible')) {
     const [from, to] = [group.fromMs, group.toMs + 1].map((atMs) => new Date(atMs).toISOString());
     const command = revertCommand({ ...asked, from, to, take: [group.shapeId], keep: undefined }, context.profile.id);
     await context.missing(`take ${nameOf(group)}`, text('missing.take', { command }));

@@ -19,9 +19,9 @@ import { parseDocument, parseDocumentFields } from '../../../servers/mongo/value
 import { formatFieldsForPlan, formatMongosh } from '../../../servers/mongo/values/print.ts';
 import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
-import { check } from '../../../steps/make-steps.ts';
+import { check, unprovenCheck } from '../../../steps/make-steps.ts';
 import { defineRunbook, concludeWith, wordsIn, DurationParameter } from '../../parts.ts';
-import { type Namespace, mongoCollectionHandle, queryCaughtUpSecondary } from '../indexes.ts';
+import { type Namespace, mongoCollectionHandle, queryCaughtUpSecondary, formatMongoshCommand } from '../indexes.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import { checkArchiveDestination } from './destination.ts';
@@ -150,7 +150,11 @@ const runbook = defineRunbook({
         if (taken.length > 0)
           await context.missing(
             'taken',
-            text('missing.taken', { count: taken.length, ids: someOf(taken.map(formatMongosh)) }),
+            text('missing.taken', {
+              count: taken.length,
+              ids: someOf(taken.map(formatMongosh)),
+              command: formatMongoshCommand(data.from, { find: data.from.collection, filter }),
+            }),
           );
         if (recount && recount.found < recount.expected)
           await context.missing('lost', text('missing.lost', { ...recount, count: recount.expected - recount.found }));
@@ -233,7 +237,7 @@ async function areDates(context: RunbookContext, { from, date }: ArchiveData): P
       async (options) => (await mongoCollectionHandle(context, from).findOne(filter, options)) !== null,
     );
   const isDated = await isThere({ [date]: { $type: 'date' } });
-  if (isDated === null) return { ok: true, text: text('dates.unknown', { date }) };
+  if (isDated === null) return unprovenCheck(text('dates.unknown', { date }));
   const ok = isDated || (await isThere({})) === false;
   return { ok, text: text(ok ? 'dates.ok' : 'dates.not', { date }) };
 }
@@ -242,7 +246,7 @@ const OTHER_TYPES_MS = 15_000;
 
 /** It informs and never blocks: a field may well hold several types on purpose. */
 async function readOtherTypes(context: RunbookContext, data: ArchiveData): Promise<Reading> {
-  const unknown = { ok: true, text: text('types.unknown') };
+  const unknown = unprovenCheck(text('types.unknown'));
   const filter = await filterNow(context, data);
   const found = await queryCaughtUpSecondary(context, data.from, (options) =>
     countFilterTypeMismatches(mongoCollectionHandle(context, data.from), filter, {

@@ -69,10 +69,14 @@ export const mongoCompactRunbook = defineRunbook({
           where: name,
           now: text('now.room'),
           after: text('after.smaller'),
+          // The file of an empty collection has a size too, so 0 was not read.
           seen:
-            reusableBytes === null
-              ? text('now.file', { storageBytes })
-              : text('now.free', { storageBytes, reusableBytes }),
+            storageBytes === 0
+              ? text('now.unread')
+              : text(reusableBytes === null ? 'now.file' : 'now.free', {
+                  storageBytes,
+                  reusableBytes: reusableBytes ?? 0,
+                }),
         };
       }),
       warnings: [

@@ -37,7 +37,7 @@ import { isRefused } from '../../../servers/mongo/errors.ts';
 import { afterElection, isPerItemMongoError, mongoErrorReason } from '../../../servers/mongo/transient-errors.ts';
 import { withTimeOfNow } from '../../../servers/mongo/values/parse.ts';
 import { MARSAD_DATABASE } from '../../../servers/mongo/mongo-access.ts';
-import { journalledAct } from '../../../steps/make-steps.ts';
+import { journalledAct, unprovenCheck } from '../../../steps/make-steps.ts';
 import {
   checkStepOnPrimary,
   mongoPrivilegesCheck,
@@ -123,7 +123,7 @@ const roomCheck = ({ from, entries, filter }: CollectionsCopyData): CheckStep =>
     let stats: Document | null = null;
     for (const database of new Set(['admin', MARSAD_DATABASE, ...entries.map(({ to }) => to.database)]))
       if (!stats?.['fsTotalSize']) stats = await client.db(database).command({ dbStats: 1 }).catch(unlessRefused);
-    if (!stats?.['fsTotalSize']) return { ok: true, verdict: 'unproven', text: text('room.unknown', { bytes }) };
+    if (!stats?.['fsTotalSize']) return unprovenCheck(text('room.unknown', { bytes }));
     const freeBytes = Number(stats['fsTotalSize']) - Number(stats['fsUsedSize']);
     return { ok: filter !== null || freeBytes > bytes, text: text('room', { bytes, freeBytes }) };
   });

@@ -165,6 +165,7 @@ async function wasWatched(context: RunbookContext, { name, spec, acceptVisible, 
 async function slower(context: RunbookContext, namespace: Namespace, name: string): Promise<Text> {
   const sinceMs = await indexHiddenSinceMs(context, namespace, name);
   if (sinceMs === null) return text('slower.unknown');
-  const { count, slowestMs } = await slowCollectionScansSince(context, namespace, sinceMs);
-  return count === 0 ? text('slower.none') : text('slower.some', { count, slowestMs });
+  const { count, slowestMs, unread } = await slowCollectionScansSince(context, namespace, sinceMs);
+  if (count > 0) return text('slower.some', { count, slowestMs });
+  return unread ? text('slower.unread', { reason: unread }) : text('slower.none');
 }

@@ -1,10 +1,15 @@
 // How long an index has been hidden, and what was slow since: who misses it shows up there.
 
 import type { MongoClient } from 'mongodb';
+import { presentIn } from '../../../../shared/model/health.ts';
+import type { Wording } from '../../../../shared/text.ts';
+import { errorWordingWithHint } from '../../../kit/app-error.ts';
 import { readSlowLog } from '../../../servers/mongo/queries/slow-log.ts';
+import { toMongoError } from '../../../servers/mongo/errors.ts';
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 import type { Namespace } from '../indexes.ts';
+import { noResponseError } from '../../../servers/connect/server-error.ts';
 
 const LOOK_MS = 8_000;
 
@@ -17,7 +22,7 @@ export async function indexHiddenSinceMs(
   { database, collection }: Namespace,
   name: string,
 ): Promise<number | null> {
-  const moments = await askAll(context, async (client) => {
+  const { found: moments } = await askAll(context, async (client) => {
     const stats = client
       .db(database)
       .collection(collection)
@@ -33,24 +38,32 @@ export async function slowCollectionScansSince(
   context: RunbookContext,
   { database, collection }: Namespace,
   sinceMs: number,
-): Promise<{ readonly count: number; readonly slowestMs: number }> {
-  const found = await askAll(context, async (client) => {
+): Promise<{ readonly count: number; readonly slowestMs: number; readonly unread: Wording | null }> {
+  const { found, unread } = await askAll(context, async (client) => {
     const { entries } = await readSlowLog(client);
     return entries.filter(
       ({ namespace, plan, atMs }) =>
         namespace === `${database}.${collection}` && plan.includes('COLLSCAN') && atMs >= sinceMs,
     );
   });
-  return { count: found.length, slowestMs: Math.max(0, ...found.map(({ tookMs }) => tookMs)) };
+  return { count: found.length, slowestMs: Math.max(0, ...found.map(({ tookMs }) => tookMs)), unread };
 }
 
-/** A member that does not answer, or may not be asked, tells nothing. */
+/** `unread` says why a member has not told. That member may be the one that serves the queries. */
 async function askAll<Answer>(
   context: RunbookContext,
   ask: (client: MongoClient) => Promise<readonly Answer[]>,
-): Promise<readonly Answer[]> {
-  const { members } = await mongoReading(context);
-  const holding = Object.values(members).filter(({ arbiter, presence }) => !arbiter && presence === 'live');
-  const answers = await Promise.all(holding.map(({ key }) => ask(mongoOf(context).member(key)).catch(() => [])));
-  return answers.flat();
+): Promise<{ readonly found: readonly Answer[]; readonly unread: Wording | null }> {
+  const holding = presentIn((await mongoReading(context)).members).filter(({ arbiter }) => !arbiter);
+  let unread: Wording | null = null;
+  const answers = holding.map(async ({ key, host, presence }) => {
+    try {
+      if (presence !== 'live') throw noResponseError(host);
+      return await ask(mongoOf(context).member(key));
+    } catch (error) {
+      unread = errorWordingWithHint(toMongoError(error, host));
+      return [];
+    }
+  });
+  return { found: (await Promise.all(answers)).flat(), unread };
 }

@@ -7,7 +7,7 @@ import { hasCompleteMongoData } from '../../../../shared/model/backup.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import { isOlderVersion, seriesOf } from '../../../../shared/model/server-version.ts';
-import { someOf, textsOf } from '../../../../shared/text.ts';
+import { textsOf } from '../../../../shared/text.ts';
 import { readNewestBackups } from '../../../backup/status.ts';
 import { toMemberName } from '../../../servers/mongo/member-name.ts';
 import { check, runbookOffer } from '../../../steps/make-steps.ts';
@@ -124,7 +124,7 @@ const isAt = (read: Awaited<ReturnType<typeof readCompatibility>>, version: stri
 
 /** A member that is away may still have the old program, and could never join again. An initial sync would start over. */
 function judgeMembers(members: readonly MongoMember[], version: string): Reading {
-  const names = (some: readonly MongoMember[]) => someOf(some.map((each) => toMemberName(each).label));
+  const names = (some: readonly MongoMember[]) => some.map((each) => toMemberName(each).label).join(', ');
   const away = members.filter(
     (each) => each.presence !== 'live' || each.version === '' || !WORKING.includes(each.state),
   );
@@ -164,12 +164,12 @@ async function readRaised(context: RunbookContext, version: string): Promise<Rea
   }));
   const behind = answers.filter(({ has }) => !has).map(({ member }) => member);
   const late = [...unread, ...behind.filter(({ key }) => !members[key]?.delaySeconds).map(({ label }) => label)];
-  if (late.length > 0) return { ok: false, text: text('raised.not', { nodes: someOf(late) }) };
+  if (late.length > 0) return { ok: false, text: text('raised.not', { nodes: late.join(', ') }) };
   return {
     ok: true,
     text:
       behind.length === 0
         ? text('raised.ok')
-        : text('raised.delayed', { nodes: someOf(behind.map(({ label }) => label)) }),
+        : text('raised.delayed', { nodes: behind.map(({ label }) => label).join(', ') }),
   };
 }

@@ -3,7 +3,7 @@
 
 import type { Document } from 'mongodb';
 import { z } from 'zod';
-import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { awaitMajorityCommitTime } from '../../../servers/mongo/majority.ts';
@@ -132,7 +132,7 @@ export const mongoForceReconfigureRunbook = defineRunbook({
       ],
       warnings: [
         ...(lost.length > 0
-          ? [text('warning.lost', { nodes: someOf(lost), at: formatUtcTime(newestMs), node: freshest.label })]
+          ? [text('warning.lost', { nodes: lost.join(', '), at: formatUtcTime(newestMs), node: freshest.label })]
           : []),
         ...silentServerWarnings(data),
         ...delayed.map((node) => text('warning.delayed', { node })),

@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
 import { DEFAULT_MONGO_PORT, movedMemberKey } from '../../../servers/mongo/mongo-access.ts';
@@ -10,7 +10,7 @@ import { isUninitiatedMember } from '../../../servers/mongo/reading/set-status.t
 import { nullIfUnreadable } from '../../engine/harm/sample.ts';
 import type { PlanDraft, Reading } from '../../../steps/step.ts';
 import type { RunbookContext, Step } from '../../engine/runbook.ts';
-import { check } from '../../../steps/make-steps.ts';
+import { check, unprovenCheck } from '../../../steps/make-steps.ts';
 import { stepCompletionVerdict } from '../../parts.ts';
 import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
@@ -87,7 +87,7 @@ export async function planNewHosts(
       after: roleText(members.find(({ host }) => host === old)!),
       seen: copyText(copies[index]!),
     })),
-    warnings: [text('warning.hosts', { nodes: someOf([...hosts.keys()]) })],
+    warnings: [text('warning.hosts', { nodes: [...hosts.keys()].join(', ') })],
     wayBack: text('wayBack.hosts'),
     data: {
       member,
@@ -132,7 +132,7 @@ async function doRolesFitCopies(
       };
   }
   const isCompared = roles.length > 1 && roles.some(({ copy }) => copy.lastEntry !== null);
-  return { ok: true, text: text(isCompared ? 'roles.ok' : 'roles.unknown') };
+  return isCompared ? { ok: true, text: text('roles.ok') } : unprovenCheck(text('roles.unknown'));
 }
 
 export function newHostsSteps(data: NewHostsData): readonly Step[] {
@@ -193,7 +193,7 @@ export function newHostsSteps(data: NewHostsData): readonly Step[] {
         const nodes = views.filter(({ hello }) => hello?.setName !== set).map(({ address }) => address);
         return {
           ok: nodes.length === 0,
-          text: text(nodes.length === 0 ? 'rejoined.ok' : 'rejoined.not', { nodes: someOf(nodes) }),
+          text: text(nodes.length === 0 ? 'rejoined.ok' : 'rejoined.not', { nodes: nodes.join(', ') }),
         };
       },
     },

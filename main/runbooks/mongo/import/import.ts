@@ -101,7 +101,11 @@ export const mongoImportRunbook = defineRunbook({
     const isResumable = target?.refusesRepeats ?? true;
     return {
       changes,
-      warnings: [...warnings, ...(target?.ttlIndexes ?? []).map((index) => text('warning.ttl', { index }))],
+      warnings: [
+        ...warnings,
+        ...(target?.ttlIndexes ?? []).map((index) => text('warning.ttl', { index })),
+        ...(target?.ttlIndexes === null ? [text('warning.unread', { database: namespace.database })] : []),
+      ],
       title: text('plan.title', { namespace: name }),
       outcome: {
         sentence: text(isCapped ? 'outcome.capped' : target ? 'outcome.adds' : 'outcome.creates', values),

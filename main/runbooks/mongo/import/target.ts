@@ -9,7 +9,8 @@ export interface ImportTarget {
   readonly isCapped: boolean;
   /** A time series has no unique _id, and a capped collection may have removed the row since. */
   readonly refusesRepeats: boolean;
-  readonly ttlIndexes: readonly string[];
+  /** Null: the user may not read the collection's options. */
+  readonly ttlIndexes: readonly string[] | null;
 }
 
 /** Null if the collection does not exist. A user who may only insert learns nothing more. */
@@ -34,7 +35,7 @@ export async function describeImportTarget(
       };
     } catch (error) {
       if (!isRefused(error)) throw error;
-      return { isCapped: false, refusesRepeats: false, ttlIndexes: [] };
+      return { isCapped: false, refusesRepeats: false, ttlIndexes: null };
     }
   });
 }

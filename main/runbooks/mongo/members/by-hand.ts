@@ -5,7 +5,7 @@ import type { Document } from 'mongodb';
 import { MAX_FAILOVER_LAG_MS } from '../../../../shared/readings/reading.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { mongoFigure, type MongoMember } from '../../../../shared/model/mongo.ts';
-import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import type { MongoReading } from '../../../servers/mongo/mongo-access.ts';
@@ -155,8 +155,8 @@ export function checkMemberSafeToStop(reading: MongoReading, member: Pick<Member
   const lost = othersOutOfSync(reading, member);
   const isIdle = !SERVING.includes(reading.members[member.key]?.state ?? '');
   if (lost.length > 0 && isIdle && keepsMajority(reading, member))
-    return { ok: true, text: text('spared.majority', { nodes: someOf(lost.map(formatAddress)) }) };
-  if (lost.length > 0) return { ok: false, text: text('spared.not', { nodes: someOf(lost.map(formatAddress)) }) };
+    return { ok: true, text: text('spared.majority', { nodes: lost.map(formatAddress).join(', ') }) };
+  if (lost.length > 0) return { ok: false, text: text('spared.not', { nodes: lost.map(formatAddress).join(', ') }) };
   if (isNeededForMajority(reading, member)) return { ok: false, text: text('spared.alone') };
   const shortfall = writeConcernGapIfStopped(reading, member);
   if (shortfall !== null) return { ok: true, text: text('spared.defaultWaits', { node: member.label, shortfall }) };
@@ -181,7 +181,7 @@ export async function areOthersInSync(context: RunbookContext, member: MemberNam
   const nodes = othersOutOfSync(await mongoReading(context), member).map(formatAddress);
   return {
     ok: nodes.length === 0,
-    text: text(nodes.length === 0 ? 'spared.ok' : 'spared.not', { nodes: someOf(nodes) }),
+    text: text(nodes.length === 0 ? 'spared.ok' : 'spared.not', { nodes: nodes.join(', ') }),
   };
 }
 

@@ -7,6 +7,7 @@ import { toMongoError } from '../../../servers/mongo/errors.ts';
 import { newServerKey } from '../../../servers/mongo/mongo-access.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
 import type { Reading } from '../../../steps/step.ts';
+import { unprovenCheck } from '../../../steps/make-steps.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 import { nullIfUnreadable } from '../../engine/harm/sample.ts';
 import type en from './en.json';
@@ -56,5 +57,6 @@ export function checkMemberCanJoin(newcomer: JoiningMemberInfo, address: string,
   if (!isMember) return { ok: false, text: text('newcomer.alone', { node: address }) };
   if (newcomer.wireVersion < wireVersion) return { ok: false, text: text('newcomer.old', { node: address }) };
   if (ownCollections) return { ok: false, text: text('newcomer.holds', { node: address, held: ownCollections }) };
-  return { ok: true, text: text(ownCollections === null ? 'newcomer.unread' : 'newcomer.ok', { node: address }) };
+  if (ownCollections === null) return unprovenCheck(text('newcomer.unread', { node: address }));
+  return { ok: true, text: text('newcomer.ok', { node: address }) };
 }

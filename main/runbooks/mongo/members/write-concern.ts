@@ -18,7 +18,7 @@ import { parseWriteConcernModes } from '../../../servers/mongo/reading/set-statu
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import type { CheckStep } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
-import { check } from '../../../steps/make-steps.ts';
+import { check, unprovenCheck } from '../../../steps/make-steps.ts';
 import {
   secondaryDelaySeconds,
   readReplicaSetConfiguration,
@@ -142,7 +142,7 @@ export const downtimeWriteConcernCheck = (members: readonly MemberName[]): Check
 
 function verdictOn({ summary }: MongoReading, transitions: readonly Transition[]): Reading {
   const { defaultW = null } = summary;
-  if (defaultW === null) return { ok: true, text: text('writeConcern.unknown') };
+  if (defaultW === null) return unprovenCheck(text('writeConcern.unknown'));
   const [shortfall] = transitions.flatMap((transition) => harmTo(defaultW, transition) ?? []);
   if (shortfall !== undefined) return { ok: false, text: text('writeConcern.not', { shortfall }) };
   const isMet = transitions.every(({ modes, after }) => writeConcernShortfall(defaultW, modes, after) === null);

@@ -6,6 +6,7 @@ import type { CheckStep, RunbookContext } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { checkStepsByName } from '../../parts.ts';
 import { memberWithLeastFreeDisk } from '../../../steps/mongo-primary.ts';
+import { unprovenCheck } from '../../../steps/make-steps.ts';
 import { mongoDatabaseHandle, listIndexes, withNamespaceErrors, type Namespace } from '../indexes.ts';
 import {
   unavailableVoters,
@@ -86,7 +87,7 @@ async function space(context: RunbookContext, data: ReindexPlanData): Promise<Re
   const sizes = await indexSizes(context, data);
   const neededBytes = 2 * Math.max(0, ...data.indexes.map(({ name }) => sizes.get(name) ?? 0));
   const least = await memberWithLeastFreeDisk(context, data.members, data.database);
-  if (!least) return { ok: true, text: text('space.unknown', { neededBytes }) };
+  if (!least) return unprovenCheck(text('space.unknown', { neededBytes }));
   const ok = least.freeBytes > neededBytes * 1.2;
   return { ok, text: text(ok ? 'space.ok' : 'space.short', { ...least, neededBytes }) };
 }
@@ -122,7 +123,7 @@ async function oplog(context: RunbookContext, data: ReindexPlanData): Promise<Re
   const storage = (stats?.['storageStats'] ?? {}) as { size?: number; maxSize?: number };
   const share = storage.size !== undefined && storage.maxSize ? storage.size / storage.maxSize : 1;
   const windowMs = summary.oplogWindowMs;
-  if (windowMs === null) return { ok: true, text: text('oplog.unknown') };
+  if (windowMs === null) return unprovenCheck(text('oplog.unknown'));
   const sizes = await indexSizes(context, data);
   const bytes = data.indexes.reduce((sum, { name }) => sum + (sizes.get(name) ?? 0), 0);
   const leastMs = Math.max(MIN_OPLOG_WINDOW_MS, Math.ceil((bytes / BUILT_BYTES_PER_MS) * OPLOG_MARGIN));

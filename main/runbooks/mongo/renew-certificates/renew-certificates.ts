@@ -2,7 +2,7 @@
 // connection is shown proves it. A refused file changes nothing: the old certificate stays in use.
 
 import { z } from 'zod';
-import { someOf, textsOf } from '../../../../shared/text.ts';
+import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import { runMemberCommand } from '../../../steps/mongo-command.ts';
@@ -68,8 +68,8 @@ export const renewMongoCertsRunbook = defineRunbook({
       })),
       warnings: [
         text('warning.authority'),
-        ...(arbiters.length > 0 ? [text('warning.arbiters', { nodes: someOf(arbiters) })] : []),
-        ...(silent.length > 0 ? [text('warning.silent', { nodes: someOf(silent) })] : []),
+        ...(arbiters.length > 0 ? [text('warning.arbiters', { nodes: arbiters.join(', ') })] : []),
+        ...(silent.length > 0 ? [text('warning.silent', { nodes: silent.join(', ') })] : []),
       ],
       wayBack: text('wayBack'),
       data: renewed,

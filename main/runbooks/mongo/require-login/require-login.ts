@@ -12,7 +12,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import type { RunbookContext, Step } from '../../engine/runbook.ts';
-import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { check, journalledAct, unprovenCheck } from '../../../steps/make-steps.ts';
 import { defineRunbook, concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
   createdUsers,
@@ -334,7 +334,7 @@ const changedStep = (member: MemberName, change: MemberSecurityChange, number: n
     if (encryption !== null && requiresTlsOnlyUntilRestart({ encryption, started }))
       return { ok: false, text: text('tls.untilRestart') };
     if (listen === null) return { ok: true, text: text('changed.ok') };
-    if (addresses === null) return { ok: true, text: text('now.untold') };
+    if (addresses === null) return unprovenCheck(text('now.untold'));
     return {
       ok: bindsOnlyOwnAddress(addresses, listen),
       text: text('now.listens', { addresses: addresses.join(', ') }),

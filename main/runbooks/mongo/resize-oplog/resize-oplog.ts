@@ -10,7 +10,7 @@ import { findMember, toMemberName, type MemberName } from '../../../servers/mong
 import { nullIfDenied, runMemberCommand } from '../../../steps/mongo-command.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import type { RunbookContext, Step } from '../../engine/runbook.ts';
-import { check } from '../../../steps/make-steps.ts';
+import { check, unprovenCheck } from '../../../steps/make-steps.ts';
 import { defineRunbook, concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { memberWithLeastFreeDisk } from '../../../steps/mongo-primary.ts';
 import { isPrimaryOrSecondary } from '../watch-build.ts';
@@ -80,7 +80,8 @@ export const mongoResizeOplogRunbook = defineRunbook({
         context,
         data.members.map(({ member }) => member),
       );
-      if (growth <= 0 || !least) return { ok: true, text: text(growth <= 0 ? 'space.none' : 'space.unknown') };
+      if (growth <= 0) return { ok: true, text: text('space.none') };
+      if (!least) return unprovenCheck(text('space.unknown'));
       const values = { ...least, growth };
       const ok = least.freeBytes > growth * 1.2;
       return { ok, text: text(ok ? 'space.ok' : 'space.short', values) };

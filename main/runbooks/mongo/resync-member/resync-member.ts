@@ -13,7 +13,7 @@ import { runMemberCommand, nullIfDenied } from '../../../steps/mongo-command.ts'
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
-import { check, runbookOffer } from '../../../steps/make-steps.ts';
+import { check, runbookOffer, unprovenCheck } from '../../../steps/make-steps.ts';
 import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { RestartMethod, planAutomatedRestarts } from '../../restarts/own-restart.ts';
 import { readMongoProcessInfo } from '../../restarts/server-facts.ts';
@@ -182,6 +182,6 @@ async function holdsOwnData(
 async function ranInitialSync(context: RunbookContext, member: MemberName): Promise<Reading> {
   const status = await runMemberCommand(context, member, { serverStatus: 1 }, { timeoutMs: 5_000 }).catch(nullIfDenied);
   const completed = Number(status?.['metrics']?.['repl']?.['initialSync']?.['completed']);
-  if (Number.isNaN(completed)) return { ok: true, text: text('synced.unknown') };
+  if (Number.isNaN(completed)) return unprovenCheck(text('synced.unknown'));
   return { ok: completed > 0, text: text(completed > 0 ? 'synced.ok' : 'synced.not') };
 }

@@ -10,7 +10,7 @@ import { formatIndexKey, listLiveIndexes, parseLiveIndex } from '../../../server
 import { findIndexMatches, withEffectiveCollation } from '../../../servers/mongo/queries/same-index.ts';
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import type { RunbookContext, Step, VerifyStep } from '../../engine/runbook.ts';
-import { check } from '../../../steps/make-steps.ts';
+import { check, unprovenCheck } from '../../../steps/make-steps.ts';
 import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { parseIndexSpec } from '../create-index/definition.ts';
 import { formatMongoshCommand, readyIndexes, deserialiseIndexSpec, serialiseIndexSpec } from '../indexes.ts';
@@ -110,7 +110,7 @@ export const rollingIndexBuildRunbook = defineRunbook({
 const windowCheck = check('window', async (context) => {
   const { oplogWindowMs, shortestOplog } = (await mongoReading(context)).summary;
   const ms = shortestOplog?.windowMs ?? oplogWindowMs;
-  return { ok: true, text: ms === null ? text('window.unknown') : text('window.is', { ms }) };
+  return ms === null ? unprovenCheck(text('window.unknown')) : { ok: true, text: text('window.is', { ms }) };
 });
 
 function buildCommand(wanted: Wanted): string {

@@ -3,7 +3,7 @@
 import { roundUpEstimateMs } from '../../../../../shared/backups/rto/restore-time.ts';
 import { AppError } from '../../../../../shared/errors.ts';
 import type { PlanOutcome } from '../../../../../shared/model/run.ts';
-import { type KeyAfter, someOf, textsOf, type Text } from '../../../../../shared/text.ts';
+import { type KeyAfter, textsOf, type Text } from '../../../../../shared/text.ts';
 import { planRedisPitr } from '../../../recovery/planner.ts';
 import { estimateRestoreDuration } from '../../../restore/timing.ts';
 import { collectionsToRestore, type RestorePlanData } from '../../../restore/plan/choice.ts';
@@ -114,6 +114,6 @@ async function redisFigures(context: JobContext, data: RestorePlanData): Promise
 
 function ttlWarnings({ mongo }: RestorePlanData, { names, mayHaveCausedLoss }: TtlExpiryForecast): readonly Text[] {
   if (mayHaveCausedLoss && mongo!.replay && mongo!.ttl === 'suspend') return [text('warning.ttl.suspend')];
-  if (names?.length) return [text('warning.ttl.named', { collections: names.length, names: someOf(names) })];
+  if (names?.length) return [text('warning.ttl.named', { collections: names.length, names: names.join(', ') })];
   return names === null || (mayHaveCausedLoss && mongo!.ttl === 'go-on') ? [text('warning.ttl')] : [];
 }
