@@ -38,6 +38,8 @@ export interface Prepared {
   readonly words: readonly string[];
   /** Absent: the job changes nothing. */
   goal?(target: Dump, source: Dump): Goal;
+  /** What else has to hold once it is whole, and is in no dump. */
+  isWhole?(): Promise<boolean>;
   /** The way back that the manual names, where the run prints none. */
   wayBack?(ended: Ended): readonly string[] | undefined;
   /** Of a comparison: the entries that it covers. */
@@ -160,6 +162,7 @@ export async function playCell(job: Job, hazard: Hazard, stage: Stage): Promise<
   }
   if (job.renames) faults.push(...judge.lostOnTheWay(evidence));
   if (ended.code === 0) faults.push(...judge.notWhole(evidence));
+  if (ended.code === 0 && (await prepared.isWhole?.()) === false) faults.push('exit code 0, but not done');
   const isDone = ended.code === 0 || (ended.code === 8 && prepared.compares !== undefined);
   const isLeft = job.afterKill === 'leave it' && codes[0] === 'killed';
   if (hazard.must === 'finish' && !isDone && !isLeft) faults.push('it did not finish, though nothing hindered it');

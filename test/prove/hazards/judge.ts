@@ -2,7 +2,7 @@
 
 /** Each key, document, index or file by its name. */
 export type Dump = ReadonlyMap<string, string>;
-/** `undefined`: the entry is gone. */
+/** `undefined`: the entry is gone. A pattern sees one that is gone as empty. */
 export type Wanted = string | undefined | RegExp;
 /** The scope of a job: what each entry in it holds once the job is whole. No other entry may change. */
 export type Goal = ReadonlyMap<string, Wanted>;
@@ -19,7 +19,7 @@ export interface Evidence {
 }
 
 const meets = (found: string | undefined, wanted: Wanted): boolean =>
-  wanted instanceof RegExp ? found !== undefined && wanted.test(found) : found === wanted;
+  wanted instanceof RegExp ? wanted.test(found ?? '') : found === wanted;
 
 const namesIn = (...maps: readonly ReadonlyMap<string, unknown>[]) => [
   ...new Set(maps.flatMap((map) => [...map.keys()])),

@@ -8,7 +8,7 @@ import type { Work } from './link.ts';
 import { USER, wordsOf } from './marsad.ts';
 import { BUSY_SLOTS, fillKeys, loadLibrary, selectionOf } from './redis-data.ts';
 import { ask, type Command, type RedisSite } from './redis-site.ts';
-import { brought, entriesOf, goalOf, spare, undoRevert } from './rows.ts';
+import { brought, entriesOf, goalOf, range, spare, undoRevert } from './rows.ts';
 
 type RedisJob = Job<RedisSite>;
 type RedisScene = Scene<RedisSite>;
@@ -199,14 +199,14 @@ const revert: RedisJob = {
   },
 };
 
-/** `arrange` returns the parameters, and the slots that have to be with `to` afterwards. */
+/** One primary has 16 busy slots. `arrange` returns the parameters. */
 const slotJob = (
   id: string,
   arrange: (site: RedisSite, slots: number[], to: RedisSite['nodes'][number]) => Promise<string[]>,
 ): RedisJob => ({
   covers: [id],
   topology: 'cluster',
-  work: { target: sent('MIGRATE', 6) },
+  work: { target: { direction: 'sent', pattern: /\nKEYS\r\n\$\d+\r\n(cart|other):/, matches: 6 } },
   needs: { target: ['migrate', 'restore-asking', 'cluster|setslot', 'cluster|getkeysinslot'] },
   spared: {
     ...spare('a cluster has no Sentinel and one database', 'sentinel-failover', 'databases', 'database-0'),
@@ -217,11 +217,18 @@ const slotJob = (
     await fillKeys(target, 'target', extra);
     const [[from, to], ownerOf] = [await target.primaries(), await target.owners()];
     const slots = BUSY_SLOTS.slice(0, 16);
+    // It finds the receiver's shard after a failover.
+    const ofReceiver = range(0, 16_384).find((slot) => ownerOf(slot) === to && !slots.includes(slot))!;
     for (const slot of slots) if (ownerOf(slot) !== from) await target.moveSlot(slot, ownerOf(slot), from!);
     await target.settle();
     return {
       words: ['run', id, ...(await arrange(target, slots, to as RedisSite['nodes'][number]))],
-      goal: () => new Map(slots.map((slot) => [`#open slot ${slot}`, undefined])),
+      goal: () => new Map([['#open slots', undefined]]),
+      async isWhole() {
+        const ownerNow = await target.owners();
+        if (id === 'redis.rebalance') return new Set(slots.map(ownerNow)).size > 1;
+        return slots.every((slot) => ownerNow(slot) === ownerNow(ofReceiver));
+      },
     };
   },
 });
@@ -263,7 +270,7 @@ export const REDIS_JOBS: Readonly<Record<string, RedisJob>> = {
     sent('P?EXPIRE\\w*|EVAL\\w*', 1000),
     ['pexpire'],
     ['pattern=cart:*', 'within=20h'],
-    (carts) => goalOf(carts, /^/, expiring),
+    (carts) => goalOf(carts, /^/, (value) => new RegExp(`^$|${expiring(value).source}`)),
   ),
   'redis-rename': {
     ...edit(

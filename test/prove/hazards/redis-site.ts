@@ -87,7 +87,8 @@ export async function openRedisSite(servers: TestServers, topology: Topology) {
     const states = await onAll('INFO', 'replication');
     const linked = states.filter((state) => state.includes('master_link_status:up')).length;
     const online = states.filter((state) => /slave0:.*state=online/.test(state)).length;
-    return new Set(views).size === 1 && linked === Math.floor(nodes.length / 2) && online >= linked;
+    const isUp = !isCluster || (await onAll('CLUSTER', 'INFO')).every((info) => info.includes('cluster_state:ok'));
+    return isUp && new Set(views).size === 1 && linked === Math.floor(nodes.length / 2) && online >= linked;
   }
   const settle = () => waitFor(isSettled, { what: 'one primary and one replica in each shard' });
 
@@ -116,7 +117,9 @@ export async function openRedisSite(servers: TestServers, topology: Topology) {
         asking().dumpBuffer(key);
         asking().pttl(key);
       }
-      const replies = (await pipeline.exec())!.map(([, reply]) => reply).filter((reply) => reply !== 'OK');
+      const results = (await pipeline.exec())!;
+      for (const [error] of results) if (error && !error.message.startsWith('MOVED')) throw error;
+      const replies = results.map(([, reply]) => reply).filter((reply) => reply !== 'OK');
       keys.forEach((key, at) => {
         const [value, ttlMs] = [replies[2 * at] as Buffer | undefined, replies[2 * at + 1] as number];
         const expiry = ttlMs < 0 ? 'never' : Math.round((Date.now() + ttlMs) / 60_000);
@@ -127,9 +130,8 @@ export async function openRedisSite(servers: TestServers, topology: Topology) {
     const [listed] = await Promise.allSettled([client.call('FUNCTION', 'LIST', 'WITHCODE') as Promise<string[][]>]);
     for (const library of listed.status === 'fulfilled' ? listed.value : [])
       entries.push([`#function ${library[1]}`, library.at(-1)!]);
-    if (isCluster)
-      for (const [, slot] of String(await client.call('CLUSTER', 'NODES')).matchAll(/\[(\d+)-[<>]/g))
-        entries.push([`#open slot ${slot}`, 'open']);
+    if (isCluster && /->-|-<-/.test(String(await client.call('CLUSTER', 'NODES'))))
+      entries.push(['#open slots', 'some']);
     return entries;
   }
 
