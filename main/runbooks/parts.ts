@@ -91,9 +91,7 @@ export function concludeWith<Data>(
   { figure, more }: ConclusionOptions<Data> = {},
 ): (data: Data, run: EndedRun) => RunConclusion | undefined {
   return (data, run) => {
-    const { status, findings } = judgeRun(run);
-    // A precondition without evidence does not make the verified result untrue. The run still names it.
-    const hasFallenShort = findings.some(({ id, kind }) => kind !== 'check' || run.steps[id]?.verdict !== 'unproven');
+    const { status, hasFallenShort } = judgeRun(run);
     if (status !== 'done' || hasFallenShort) return undefined;
     const { title, steps, parameters } = run.plan;
     const values = { ...title.values };

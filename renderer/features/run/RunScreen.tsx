@@ -86,7 +86,7 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
   const replaced = profile?.id === run.profileId && profile.redis ? state.conclusion?.replaced : undefined;
   // The steps of a health check, a guide or a dry run are its result.
   const isFolded =
-    judgeRun(state).findings.length === 0 &&
+    !judgeRun(state).hasFallenShort &&
     ((state.conclusion !== undefined && !state.conclusion.showsSteps) ||
       (run.status === 'done' && plan.effect !== 'read' && !isGuided && !run.dryRun));
   const showsMetrics = isFolded && Object.keys(state.measures).length > 0 && !replaced;

@@ -28,6 +28,8 @@ export interface RunVerdict {
   readonly status: 'done' | 'incomplete';
   /** The steps that are unmet, or that the operator skipped. A run's headline must not say more than these do. */
   readonly findings: readonly (PlannedStep & { readonly said: Text })[];
+  /** True if there are findings other than checks without evidence. Those alone do not make a verified result untrue. */
+  readonly hasFallenShort: boolean;
   /** Why the run would not pass as a checklist. */
   readonly checklistShortfall: Text | undefined;
 }
@@ -44,6 +46,7 @@ export function judgeRun({ plan, steps, missing }: Pick<RunState, 'plan' | 'step
   return {
     status: Object.keys(missing).length === 0 ? 'done' : 'incomplete',
     findings,
+    hasFallenShort: findings.some(({ id, kind }) => kind !== 'check' || steps[id]?.verdict !== 'unproven'),
     checklistShortfall: findings.length > 0 ? text('engine.checklist.unmet', { items: findings.length }) : partial,
   };
 }

@@ -54,7 +54,9 @@ export function PlanDetails({ plan, runbook: { texts, fields, guided } }: PlanOu
           <Fold
             title={t('plan.checks')}
             aside={!hasOutcome && t('plan.checksPass', countPlanChecks(plan))}
-            opens={isAllThereIs || isPreview}
+            opens={
+              isAllThereIs || isPreview || (!isBrief && checks.some(({ reading }) => reading?.verdict === 'unproven'))
+            }
           >
             <PlannedSteps plan={{ steps: checks }} fields={fields} texts={texts} />
           </Fold>
