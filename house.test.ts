@@ -299,6 +299,57 @@ test('documents are written by servers/mongo/raw/write-commands.ts', () => {
   );
 });
 
+/** What only the one reader and writer of Redis keys may do, and the other files that do it for a reason of their own. */
+const KEY_ACCESS: readonly (readonly [sign: RegExp, advice: string, others: Readonly<Record<string, string>>])[] = [
+  [
+    /\['SCAN', (?!'0', 'COUNT', '1'\])/,
+    'list keys with scanPages or walkingKeys',
+    { 'keys/scan-pages.ts': 'it is that loop' },
+  ],
+  [
+    /\[\s*'DUMP', (?!'[\w:-]+'\]|'EXISTS')|respCommandHeader\('DUMP'/,
+    'read values with KeyReader',
+    { 'repeat-edits.ts': 'a temporary server', 'migrate-keys.ts': 'it compares the two copies of a migrating key' },
+  ],
+  [
+    /\[\s*'RESTORE',\s+[a-z]|\b(?:restoreCommandParts|restoreKeyCommand|writeRestoreArguments)\(|respCommandHeader\('UNLINK'/,
+    'write keys with KeyWriter',
+    {
+      'restore-payload.ts': 'it encodes the command',
+      'read-keys.ts': 'a temporary server',
+      'repeat-edits.ts': 'a temporary server',
+      'snapshot-script.ts': 'a temporary server',
+      'copy-over.ts': 'it sends through KeyWrites.exchange',
+    },
+  ],
+  [/\bnew (?:KeyCommandBatcher|KeyWrites|NodePipes|FailoverWatch)\(/, 'write keys with KeyWriter', {}],
+  [
+    /\bnew NodeReader\(/,
+    'read keys with KeyReader',
+    { 'scan-shard.ts': 'a backup is of one node, which may be a replica' },
+  ],
+  [
+    /\.openPipe\(/,
+    'write keys with KeyWriter',
+    {
+      'load-aof.ts': 'a temporary server',
+      'send-shard.ts': 'a spare server',
+      'deadline.ts': 'no keys',
+      'lane.ts': 'MIGRATE moves the keys',
+    },
+  ],
+];
+
+test('Redis keys are listed, read and written in bulk only through main/servers/redis/bulk', () => {
+  const outside = sources.filter((file) => !file.startsWith('main/servers/redis/bulk/'));
+  const wrong = KEY_ACCESS.flatMap(([sign, advice, others]) =>
+    outside
+      .filter((file) => sign.test(textOf(file)) && !Object.keys(others).some((name) => file.endsWith(`/${name}`)))
+      .map((file) => `${file}: ${advice}`),
+  );
+  assert.deepEqual(wrong, []);
+});
+
 test('CLIENT LIST and INFO commandstats each have one parser', () => {
   const code = (file: string): string => textOf(file).replaceAll(/^\s*(?:\/\/|\/?\*).*/gm, '');
   const ofClients = sources.filter((file) =>

@@ -11,19 +11,23 @@ export {
   patternsInDatabase,
 } from './between/mongo/choose-collections.ts';
 export { hasDocument } from './between/mongo/read-documents.ts';
-export { type DatabasePair, chosenDatabases, readChosenDefinitions } from './between/redis/compare-keys.ts';
 export {
-  type KeysEstimate,
+  type DatabasePair,
+  chosenDatabases,
+  findChosenKeys,
+  keyPatternsOf,
+  readChosenDefinitions,
+} from './between/redis/choose-keys.ts';
+export {
+  type CopiedKeys,
+  type KeysCopy,
   chosenKeysToRescue,
   copyKeysFrom,
-  estimateKeys,
+  noKeysError,
   removeKeysNotInSource,
-  sumOfEstimates,
 } from './between/redis/copy-keys.ts';
-export { KeyReader, keyPatternsOf, keysMatching } from './between/redis/key-reader.ts';
+export { type CopySurvey, type KeysEstimate, sumOfEstimates, surveyCopy } from './between/redis/survey-copy.ts';
 export { type Side, areSameServers, onMongoOf, requireSystem } from './between/side.ts';
 export { observeCutOver, recordedCutOverRenames, rollBackCutOver } from './mongo/in-place/cut-over.ts';
 export { shortRestoreId } from './mongo/in-place/restore-names.ts';
 export { registerRestoreId } from './mongo/in-place/restored-record.ts';
-export { MemoryGuard } from './redis/restore/room-for-keys.ts';
-export { deniedRestoreCommands, readRestoreTargetLimits } from './redis/restore/target.ts';

@@ -3,7 +3,7 @@
 export { restoreChange } from './affected/restore-change.ts';
 export { restoreJob } from './jobs/restore/restore.ts';
 export { withScratchMongoRestore } from './jobs/restore/scratch-restore.ts';
-export { deniedRestoreCommands } from './redis/restore/target.ts';
+export { deniedRestoreCommands } from '../servers/redis/bulk/write-limits.ts';
 export type { RestorePlanData } from './restore/plan/choice.ts';
 export { compareRestoredWithLive } from './restore/preview-mongo.ts';
 export { compareReplayedWithLive } from './restore/preview-redis.ts';

@@ -162,6 +162,7 @@ export interface PlanDraft<Data> {
   readonly changes: Plan['changes'];
   readonly warnings: readonly (Text & { readonly isGeneral?: true; readonly isLive?: true })[];
   readonly wayBack: Text | null;
+  readonly waysBack?: Plan['waysBack'];
   readonly next?: Plan['next'];
   /**
    * True if this plan only adds data, although its runbook can be destructive. It is labelled so, but has the same

@@ -206,6 +206,8 @@ export interface Plan {
   readonly liveWarnings?: readonly number[];
   /** What to do if it goes wrong, shown while it runs. */
   readonly wayBack: Text | null;
+  /** They restore the run's rescue backup, whose id becomes their `set`. They are offered once it exists, however the run ends. */
+  readonly waysBack?: readonly SuggestedRunbook[];
   /** These usually follow. They are offered when the run is done. */
   readonly next?: readonly SuggestedRunbook[];
   /** A second person must approve this very plan before it can start. */

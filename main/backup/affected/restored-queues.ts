@@ -58,8 +58,11 @@ export async function judgeRestoredQueues(
       { ...unlimited, filter },
       {
         onOld: (key, database) => count(key, database, 'old'),
+        onWalk() {
+          for (const tally of tallies.values()) [tally.live, tally.newer] = [0, 0];
+        },
         onKnown: (key, database) => count(key, database, 'live'),
-        onNewer: async (_node, database, keys) => keys.forEach((key) => count(key, database, 'newer')),
+        onNewer: async (database, keys) => keys.forEach((key) => count(key, database, 'newer')),
       },
     );
   return queues.map((queue) => {

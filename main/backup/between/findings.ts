@@ -17,7 +17,6 @@ export type DifferenceDetails = Pick<Difference, 'what' | 'name' | 'here' | 'oth
 /** After a copy that has left the target's own keys alone, those are no difference. */
 export interface KeptKeys {
   readonly skipsExtra?: boolean;
-  readonly skipsValues?: boolean;
   /** A copy compares one database at a time, and its plan has shown what its patterns match. */
   readonly allowsIdlePatterns?: boolean;
 }
@@ -39,7 +38,7 @@ export class Findings {
   readonly #onCompared: (compared: number) => void;
   readonly #parts = new Map<string, Part>();
   readonly #listed = new Map<Part, Difference[]>();
-  readonly #unread: Comparison['unread'][number][] = [];
+  readonly #unread = new Map<string, Comparison['unread'][number] & { readonly system: Part['system'] }>();
   #listedCount = 0;
   #characters = 0;
   #compared = 0;
@@ -76,8 +75,20 @@ export class Findings {
     this.#listedCount += 1;
   }
 
-  unread(where: string, reason: Wording): void {
-    this.#unread.push({ where, reason });
+  unread(where: string, reason: Wording, system: Part['system'] = 'mongo'): void {
+    this.#unread.set(`${where} ${reason.en}`, { where, reason, system });
+  }
+
+  /** The comparison of that system begins again. */
+  forget(system: Part['system']): void {
+    for (const [id, part] of this.#parts) {
+      if (part.system !== system) continue;
+      this.#compared -= part.compared;
+      this.#listedCount -= this.#listed.get(part)?.length ?? 0;
+      this.#listed.delete(part);
+      this.#parts.delete(id);
+    }
+    for (const [id, each] of this.#unread) if (each.system === system) this.#unread.delete(id);
   }
 
   result(): Omit<Comparison, 'here' | 'other' | 'sameServers' | 'oneSided'> {
@@ -86,7 +97,7 @@ export class Findings {
       parts.reduce((all, part) => all + ((system ?? part.system) === part.system ? part[name] : 0), 0);
     const counts = Object.fromEntries(DIFFERENCE_KINDS.map((kind) => [kind, sum(kind)]));
     const { missing, extra, different, changing } = counts as Record<DifferenceKind, number>;
-    const isWhole = changing === 0 && this.#unread.length === 0;
+    const isWhole = changing === 0 && this.#unread.size === 0;
     return {
       verdict: missing + extra + different > 0 ? 'different' : isWhole ? 'equal' : 'unproven',
       missing,
@@ -98,7 +109,7 @@ export class Findings {
       keys: sum('compared', 'redis'),
       parts,
       differences: parts.flatMap((part) => this.#listed.get(part) ?? []),
-      unread: this.#unread,
+      unread: Array.from(this.#unread.values(), ({ where, reason }) => ({ where, reason })),
       reordered: this.reordered,
     };
   }

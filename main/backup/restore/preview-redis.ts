@@ -40,8 +40,7 @@ export async function compareReplayedWithLive(
     return { changes, expired };
   }
   const database = resolveRedisDatabase(profile, asked.redisDatabase);
-  const owners = new SlotOwners(redis);
-  await owners.refresh();
+  const owners = await SlotOwners.read(redis);
   const read = async (name: Uint8Array) => {
     const key = Buffer.from(name);
     const pageOf = (access: RedisAccess, node: string) =>

@@ -23,7 +23,8 @@ import { RedisRevertChangeSet } from './redis/change-set.ts';
 import { CLOCK_SLACK_MS } from './redis/key-merge.ts';
 import { keyMergeStrategy } from './redis/key-model.ts';
 import { REVERT_KEY_TABLES_SQL } from './redis/key-survey.ts';
-import { createLiveKeyAccess } from './redis/live-keys.ts';
+import { databaseOf } from './redis/key-value.ts';
+import { KeyReader } from '../../servers/redis/bulk/key-reader.ts';
 import { withTemporaryMongo } from './session.ts';
 import { documentRevert, gapsBetween, keyRevert, mongoStretchesSince, redisStretchesSince } from './value-history.ts';
 import { RevertWriteIndex } from './write-index.ts';
@@ -119,15 +120,22 @@ export async function deletedValues(
 
 /** Empty if the server does not answer. The backups can be searched all the same. */
 async function existNow(
-  { mongo, redis, clock, signal }: ReplayContext,
+  { mongo, redis, signal }: ReplayContext,
   of: DeletedValuesTarget,
   found: readonly Found[],
 ): Promise<readonly boolean[]> {
   try {
-    const live =
-      'pattern' in of
-        ? await createLiveKeyAccess(redis!, clock, signal)
-        : createLiveDocumentAccess(mongo!.client(), signal);
+    if ('pattern' in of) {
+      await using reader = await KeyReader.open(redis!, signal);
+      const exists: boolean[] = [];
+      for (const [container, indexes] of Map.groupBy(found.keys(), (index) => found[index]!.subject.container)) {
+        const keys = indexes.map((index) => found[index]!.subject.id);
+        for (const [nth, each] of (await reader.exist(databaseOf(container), keys)).entries())
+          exists[indexes[nth]!] = each;
+      }
+      return exists;
+    }
+    const live = createLiveDocumentAccess(mongo!.client(), signal);
     const exists: boolean[] = [];
     // A few at a time, because whole values are read.
     for (let at = 0; at < found.length; at += 10)

@@ -34,6 +34,8 @@ export const NO_LATER_WRITES: LaterWritesByField = new Map();
 /** The documents or keys that the selected writes changed, with what was written to them since. */
 export interface RevertChangeSet<Value> {
   readonly size: number;
+  /** So many subjects must be written, postponed ones too, before any later one is. A batch ends there. */
+  readonly firstPartSize?: number;
   /** Tells this order of the subjects from others of the same size, whose checkpoints must not match. */
   readonly orderId?: number;
   readonly fields?: readonly FieldPath[] | undefined;

@@ -125,7 +125,8 @@ export async function revertChangeSet<Value>(
   for await (const batch of revertSubjectBatches(mistake, done, batchSize)) {
     await settle(batch.subjects, batch.readAhead);
     done = batch.done;
-    if (done === mistake.size || postponed.length > limits.revertPostponedSubjects) await retryPostponed();
+    const endsPart = done === mistake.size || done === mistake.firstPartSize;
+    if (endsPart || postponed.length > limits.revertPostponedSubjects) await retryPostponed();
     if (postponed.length === 0)
       await options.onCheckpoint({
         done,

@@ -96,7 +96,7 @@ export async function withRevertSession<Result>(
   };
 
   if (database === 'redis') {
-    const live = await createLiveKeyAccess(context.redis!, clock, signal);
+    await using live = await createLiveKeyAccess(context.redis!, clock, signal);
     const marks = (await context.dataMarks?.()) ?? [];
     // Whoever names one write, or asks for a merge, gets just that.
     const keepsQueuesWhole = asked.queues !== 'merge' && asked.offset === undefined;

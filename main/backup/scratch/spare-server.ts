@@ -6,7 +6,7 @@ import { mkdir } from 'node:fs/promises';
 import { AppError } from '../../../shared/errors.ts';
 import type { ReplayContext } from '../context.ts';
 import { flushRedisServer } from '../redis/replay/send-shard.ts';
-import { rdbFormatFromInfo } from '../redis/restore/target.ts';
+import { rdbFormatFromInfo } from '../../servers/redis/bulk/write-limits.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 import { removePath } from '../../kit/platform/files.ts';
 import { numericInfoField, parseInfo } from '../../servers/redis/reading/parse-info.ts';

@@ -47,6 +47,8 @@ export interface RescueSource {
   readonly whole?: { readonly savedKeys: string; readonly savedDatabases: string };
 }
 
+type RescueName = Pick<RescueSource, 'address'> & { readonly keys?: { readonly serial: number } };
+
 interface Transfer {
   readonly format: BackupWriteContext;
   onBytes(bytes: number): void;
@@ -101,14 +103,14 @@ export async function takeRescueBackup(
   return id;
 }
 
-export async function discardUnfinishedRescue(run: RunContext, source: RescueSource, store: string): Promise<void> {
+export async function discardUnfinishedRescue(run: RunContext, source: RescueName, store: string): Promise<void> {
   const context = contextFor(run, source);
   if ((await observeBackupFinished(context, run.backups, store)) === 'not-done')
     await removeUnfinishedBackup(context, run.backups, store);
 }
 
 /** One run may save several servers, so each has its own id and its own part of the journal. */
-function contextFor(run: RunContext, { address, keys }: RescueSource): RunContext {
+function contextFor(run: RunContext, { address, keys }: RescueName): RunContext {
   const subject = keys ? `${address}#${keys.serial}` : address;
   const keyOf = (name: string) => journalKey<unknown>(`rescue ${subject} ${name}`);
   return {

@@ -13,6 +13,7 @@ import { keyFamilyPattern } from '../../servers/redis/keys/key-family.ts';
 import { parseRunbookParameters } from '../../runbooks/engine/planning.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
 import type { ReplacedData } from '../../../shared/model/runs/conclusion.ts';
+import { scanPages } from '../../servers/redis/keys/scan-pages.ts';
 
 /** Each kind of evidence is gathered for so long at most. */
 const GATHER_MS = 8000;
@@ -118,16 +119,12 @@ async function scanFamilies(
   async function scan(database: number, nodeId: string): Promise<void> {
     const send = (commands: readonly RedisCommand[]) =>
       redis.inDatabase(database).pipeline(nodeId, commands, { signal });
-    let cursor = '0';
-    do {
-      const [reply] = await send([['SCAN', cursor, 'COUNT', '500']]);
-      if (reply instanceof Error) throw reply;
-      const [next, keys] = reply as [Buffer, Buffer[]];
+    for await (const { cursor, names } of scanPages(async (page) => (await send([page]))[0], { count: 500 })) {
+      const keys = names.borrowAll();
       const ttls = await send(keys.map((key) => ['PTTL', key]));
       for (const [index, key] of keys.entries()) if (ttls[index] !== -2) count(database, key, Number(ttls[index]) >= 0);
-      cursor = String(next);
-    } while (cursor !== '0' && performance.now() < endMs);
-    isWhole &&= cursor === '0';
+      if (cursor !== '0' && performance.now() > endMs) return void (isWhole = false);
+    }
   }
 
   await Promise.all(databases.flatMap(({ database }) => owners.map(({ id }) => scan(database, id))));

@@ -103,7 +103,7 @@ export function runView(
     outcome: conclusion ? say(conclusion.sentence) : null,
     caches,
     changes: waysOn?.changes ?? null,
-    next: waysOn?.next ?? runbookOfferViews(followUpRunbooks(state), run.profileId, say),
+    next: [...(waysOn?.next ?? []), ...runbookOfferViews(followUpRunbooks(state), run.profileId, say)],
     notes: Object.values(notes).map(({ id: _id, handedOver: _apart, ...note }) => note),
     error: run.error,
   };

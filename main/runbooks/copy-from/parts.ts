@@ -14,6 +14,7 @@ import { appError } from '../../kit/app-error.ts';
 import { journalledAct, liveWarning } from '../../steps/make-steps.ts';
 import type { ActStep, RunbookContext, StepContext } from '../engine/runbook.ts';
 import type en from './en.json';
+import { stepOutcome } from '../../steps/outcome.ts';
 
 const text = textsOf<typeof en>();
 
@@ -66,11 +67,14 @@ export async function copyWarnings(context: RunbookContext, source: Side, system
 
 type Selection = Partial<Parameters<typeof compareConnections>[2]>;
 
-/** `selections`: what the run has copied. A difference undoes nothing, and the run ends as incomplete. */
+export type CopyComparison = Readonly<Record<'compared' | 'missing' | 'extra' | 'different', number>>;
+
+/** `selections`: what the run has copied. A difference undoes nothing. The run ends as incomplete, unless `expected` has words for it. */
 export function compareCopyStep(
   { from, source: name, compares }: CopyData,
   system: ComparedSystem,
   selections: (context: StepContext) => readonly Selection[],
+  expected?: (context: StepContext, counts: CopyComparison) => Text | undefined,
 ): ActStep {
   return journalledAct<RunbookContext>('compared', {
     id: 'compare',
@@ -83,6 +87,7 @@ export function compareCopyStep(
       const usual = ComparisonRequest.parse({ profileId: from, otherId: context.profile.id, what: system, limit: 0 });
       const unit = system === 'redis' ? 'keys' : 'documents';
       const differing: string[] = [];
+      let isWhole = true;
       const counts = { compared: 0, missing: 0, extra: 0, different: 0 };
       for (const selection of selections(context)) {
         const found = await compareConnections(source, context, { ...usual, ...selection }, context.signal, (done) =>
@@ -93,9 +98,12 @@ export function compareCopyStep(
         counts.extra += found.extra;
         counts.different += found.different + found.changing;
         differing.push(...found.parts.filter((part) => differenceCount(part) > 0).map(comparedPlace));
+        isWhole &&= found.unread.length === 0;
         for (const each of found.unread) await context.missing(`unread ${each.where}`, text('compare.unread', each));
       }
-      if (differing.length === 0) return text(`compare.equal.${system}`, counts);
+      const result =
+        expected?.(context, counts) ?? (differing.length === 0 ? text(`compare.equal.${system}`, counts) : null);
+      if (result) return isWhole ? result : stepOutcome('unproven', text('compare.inPart'));
       await context.missing(
         'differences',
         text('compare.different', { ...counts, source: name, where: someOf(differing, 5) }),

@@ -127,6 +127,7 @@ async function planRun(
     generalWarnings: draft.warnings.flatMap(({ isGeneral }, position) => (isGeneral ? position : [])),
     ...(liveWarnings.length > 0 && { liveWarnings }),
     wayBack: draft.wayBack,
+    ...(draft.waysBack && { waysBack: draft.waysBack }),
     ...(draft.next !== undefined && draft.next.length > 0 && { next: draft.next }),
     needsApproval: options.needsApproval?.(profile, runbook) ?? runbook.asksApproval,
     from,

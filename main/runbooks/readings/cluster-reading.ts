@@ -5,6 +5,8 @@ import type { RedisNode } from '../../../shared/model/redis.ts';
 import type { RedisNodeView, RedisReading } from '../../servers/redis/redis-access.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
 import { redisOf, redisReading } from '../../steps/shared-reading.ts';
+import { walkingKeys } from '../../servers/redis/bulk/key-walk.ts';
+import { compileKeyPattern } from '../../servers/redis/keys/key-pattern.ts';
 
 const VIEW_TIMEOUT_MS = 1000;
 const readings = new WeakMap<RunbookContext, Promise<RedisReading>>();
@@ -51,4 +53,15 @@ function asSeenByAll(node: RedisNode, views: readonly (readonly RedisNodeView[])
   if (!self) return { ...node, flags };
   const { role, primary, configEpoch, ranges } = self;
   return { ...node, flags, role, primary, configEpoch, ranges };
+}
+
+/** Scans database 0 of every primary. Throws if one does not answer, because the count would be too low. */
+export async function countMatchingKeys(context: RunbookContext, pattern: string): Promise<number> {
+  const { value } = await walkingKeys([redisOf(context)], context.signal, async (walk) => {
+    let count = 0;
+    for (const node of walk.nodes)
+      for await (const { keys } of walk.pages(node, 0, compileKeyPattern(pattern))) count += keys.length;
+    return count;
+  });
+  return value;
 }

@@ -3,17 +3,14 @@
 
 import type { ClassLabState } from '../../../shared/model/school/class-lab.ts';
 import type { IncidentState } from '../../../shared/model/alerting/incident.ts';
-import { isDataBearingPrimary } from '../../../shared/model/redis.ts';
 import type { LabClientCounters } from '../../../shared/model/school/lab-load.ts';
 import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { sendHttp } from '../../servers/connect/http.ts';
 import { appError } from '../../kit/app-error.ts';
 import { READING_DEFINITIONS } from '../../runbooks/readings/all-readings.ts';
-import { clusterReading } from '../../runbooks/readings/cluster-reading.ts';
+import { countMatchingKeys } from '../../runbooks/readings/cluster-reading.ts';
 import { DASHBOARD_READINGS } from '../../runbooks/readings/dashboard.ts';
 import { lineCountReading, type ReadingDefinition, type ReadingValue } from '../../runbooks/readings/reading.ts';
-import { namedOrAllNodes } from '../../runbooks/readings/redis.ts';
-import { redisOf } from '../../steps/shared-reading.ts';
 import type { RunbookContext } from '../../runbooks/engine/runbook.ts';
 import type { ExerciseEnvironment } from './grounds.ts';
 import { exerciseWords } from './words.ts';
@@ -125,23 +122,8 @@ function ofIncident(name: string, none: string | number, of: (state: IncidentSta
   };
 }
 
-/** A primary that does not answer makes it unknown, not smaller. */
 async function countKeys(look: ExerciseCheckContext, pattern: string | null): Promise<ReadingValue> {
-  const context = await look.context();
-  const keys = new Set<string>();
-  for (const { id } of namedOrAllNodes(await clusterReading(context), null).filter(isDataBearingPrimary)) {
-    let cursor = '0';
-    do {
-      const scan = ['SCAN', cursor, 'MATCH', pattern ?? '*', 'COUNT', '10000'];
-      const [next, found] = (await redisOf(context).command(id, scan, { timeoutMs: ANSWER_MS })) as [
-        unknown,
-        unknown[],
-      ];
-      for (const key of found) keys.add(String(key));
-      cursor = String(next);
-    } while (cursor !== '0');
-  }
-  return { value: keys.size };
+  return { value: await countMatchingKeys(await look.context(), pattern ?? '*') };
 }
 
 const isWritten = (text: string): boolean => text.trim() !== '';

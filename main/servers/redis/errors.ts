@@ -48,6 +48,7 @@ const REASONS = {
   'no-client': /^ERR No such client/,
   'no-primary': /^ERR No such (?:master|primary)/,
   'on-replica': /^ERR WAIT cannot be used with replica/,
+  protocol: /^ERR Protocol error/,
   'rewrite-in-progress': /^ERR Background append only file rewriting already in progress/,
   // Redis 6 has one reply for both. It counts as a command that exists.
   arity: /^ERR (?:Unknown subcommand or )?wrong number of arguments/i,

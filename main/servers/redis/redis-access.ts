@@ -11,6 +11,7 @@ import type { Tunnel } from '../connect/tunnel.ts';
 import type { ProbeEndpoint } from '../connect/endpoint.ts';
 import type { RedisServerView } from './health/server-view.ts';
 import type { PackedKeyNames } from './keys/key-names.ts';
+import type { ScanPage } from './keys/scan-pages.ts';
 import type { FlatRespReply } from './wire/resp.ts';
 import type { WithholdableRedisCommand } from './withheld.ts';
 import type { Hint } from '../connect/traffic/traffic-watch.ts';
@@ -62,6 +63,7 @@ export interface RedisPipelineSocket<Reply> {
   /** One command whose bytes come piece by piece, at the pace the server takes them. Nothing else may be sent meanwhile. */
   exchangeParts(parts: AsyncIterable<Buffer>): Promise<Reply>;
   close(): void;
+  readonly closed: Promise<void>;
 }
 
 /** The one of a run. */
@@ -85,8 +87,8 @@ export interface KeyMetadata {
 export interface KeyScanPipe {
   /** How many keys the node has. */
   size(): Promise<number>;
-  /** A page of SCAN. It begins with the cursor `0`, and has seen all when it gives that back. */
-  scan(cursor: string, count: number): Promise<KeyScanPage>;
+  /** The pages of SCAN from that cursor on. */
+  pages(from: string, count: number): AsyncIterable<ScanPage>;
   /** How many keys these slots have. */
   countsOf(slots: readonly number[]): Promise<readonly number[]>;
   /** The names in each slot, at most so many of them. */
@@ -102,12 +104,6 @@ export interface KeyScanPipe {
   /** How long ago each `every`th was read or written, in ms, where no LFU policy counts instead. Only a primary knows of reads. */
   idleTimesOf(names: readonly PackedKeyNames[], every?: number): Promise<readonly (number | null)[]>;
   close(): void;
-}
-
-export interface KeyScanPage {
-  /** Where the next one begins. */
-  readonly cursor: string;
-  readonly names: PackedKeyNames;
 }
 
 export interface SlotKeyCount {

@@ -9,6 +9,8 @@ export function shownRunStatus({ status, awaitsAnswer }: RunSummary): RunStatus 
 
 /** A run's outputs whose names begin so are the ids of rescue backups of single keys. */
 export const RESCUED_KEYS_OUTPUT = 'rescuedKeys';
+/** The id of the run's first rescue backup. */
+export const RESCUED_OUTPUT = 'rescued';
 
 /** Tells what is offered after a run. A dry run has changed nothing that another could go on from. */
 export function followUpRunbooks({ run, plan, conclusion, outputs }: RunState): readonly SuggestedRunbook[] {
@@ -20,5 +22,7 @@ export function followUpRunbooks({ run, plan, conclusion, outputs }: RunState): 
       runbookId: 'backup.restore',
       parameters: { set, what: 'redis', redisConflict: 'replace' },
     }));
-  return [...(conclusion?.next ?? []), ...(planned ?? []), ...restores];
+  const set = outputs[RESCUED_OUTPUT];
+  const waysBack = set ? plan.waysBack?.map((offer) => ({ ...offer, parameters: { set, ...offer.parameters } })) : [];
+  return [...(conclusion?.next ?? []), ...(planned ?? []), ...restores, ...(waysBack ?? [])];
 }

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Redis } from 'ioredis';
-import { KeyCommandBatcher } from '../../../main/backup/redis/restore/key-batches.ts';
+import { KeyCommandBatcher } from '../../../main/servers/redis/bulk/key-batches.ts';
 import { respCommandHeader } from '../../../main/servers/redis/wire/command-writer.ts';
 import { RespErrorReply } from '../../../main/servers/redis/wire/resp.ts';
 import { createRedisAccess } from '../../../main/servers/redis/create-redis-access.ts';
@@ -14,6 +14,7 @@ import { testServers } from '../../fixtures/servers.ts';
 import { writingRedis } from '../../fixtures/writing-access.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { startBench, inStore } from '../../fixtures/bench/start-bench.ts';
+import { SlotOwners } from '../../../main/servers/redis/keys/slot-owners.ts';
 
 const servers = await testServers();
 
@@ -27,11 +28,7 @@ test('MOVED and ASK are followed', async () => {
   const redis = writingRedis(reading, servers.lifetime);
   const answered: string[] = [];
   const options = { redis, clock: systemClock, signal: new AbortController().signal };
-  const batches = await KeyCommandBatcher.create<string>(options, (reply, name, key) => {
-    assert.ok(!(reply instanceof RespErrorReply), String(reply));
-    assert.equal(key().toString(), name);
-    answered.push(name);
-  });
+  await using batches = new KeyCommandBatcher({ ...options, owners: await SlotOwners.read(redis) });
   const { nodes } = await redis.read();
   const ids = Object.values(nodes)
     .sort((a, b) => a.ranges[0]!.from - b.ranges[0]!.from)
@@ -61,7 +58,11 @@ test('MOVED and ASK are followed', async () => {
       database: 0,
       head: respCommandHeader('SET', 3),
       rest: (out) => out.argument(Buffer.from('v')),
-      note: name,
+      onReply(reply, key) {
+        assert.ok(!(reply instanceof RespErrorReply), String(reply));
+        assert.equal(key().toString(), name);
+        answered.push(name);
+      },
     });
   }
   await batches.finish();

@@ -57,8 +57,7 @@ test('only the primary that the Sentinels lead to is copied, and written to', as
   assert.equal(reading.nodes[stray]!.role, 'primary');
   const copied = chooseShardBackupSources(reading, 'primary').map(({ node }) => node.id);
   assert.deepEqual(copied, [summary.askedNode]);
-  const owners = new SlotOwners(redis);
-  await owners.refresh();
+  const owners = await SlotOwners.read(redis);
   assert.equal(owners.find(Buffer.from('a')), summary.askedNode);
   await waitFor(async () => (await redis.read()).nodes[stray]!.replicationLink === 'up');
 });
@@ -116,7 +115,6 @@ test('a restore whose primary dies goes on at the next one, with all keys', asyn
     set,
     inSet: set.manifest.redis!,
     clock: systemClock,
-    form: null,
     filter,
     database: null,
     shiftsToMs: null,

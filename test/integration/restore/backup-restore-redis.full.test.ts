@@ -269,7 +269,6 @@ test('a primary that dies in the middle: its replica takes over, and no key is m
     redis,
     set,
     inSet: set.manifest.redis!,
-    form: null,
     // While keys are still to be sent. Later, the victim might have answered for all of its own.
     filter(key) {
       const isVictims = victim.ranges.some(({ from, to }) => from <= slotOfKey(key) && slotOfKey(key) <= to);

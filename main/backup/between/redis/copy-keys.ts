@@ -1,229 +1,219 @@
-// Copies keys from another deployment by SCAN, DUMP and RESTORE. A value is rewritten if the target's version cannot read it. After a break
-// the scan goes on at the last cursor up to which the target has answered.
+// Copies keys from another deployment by SCAN, DUMP and RESTORE. After a break the scan resumes at the last cursor up to which the target
+// has answered, unless a primary of either side has been replaced since.
 
-import { buffer } from 'node:stream/consumers';
 import { formatAddress } from '../../../../shared/address.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { appError } from '../../../kit/app-error.ts';
+import type { Read } from '../../../kit/evidence.ts';
 import { trackBufferBytesForGc } from '../../../kit/garbage.ts';
-import type { KeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
-import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
-import { respCommandHeader } from '../../../servers/redis/wire/command-writer.ts';
-import { RespErrorReply } from '../../../servers/redis/wire/resp.ts';
-import type { StreamedBulkReply } from '../../../servers/redis/wire/stream-reply.ts';
-import type { RunContext } from '../../context.ts';
-import { canServerReadRdbType, restorePayloadVersion } from '../../../servers/redis/rdb/older-form.ts';
-import { DUMP_PAYLOAD_OVERHEAD_BYTES, restoreCommandParts } from '../../../servers/redis/rdb/restore-payload.ts';
-import { KeyCommandBatcher } from '../../redis/restore/key-batches.ts';
-import { printableKeyName, shortRedisErrorMessage } from '../../redis/restore/keys.ts';
+import { walkingKeys, type KeyWalk } from '../../../servers/redis/bulk/key-walk.ts';
+import { KeyWriter, writingKeys } from '../../../servers/redis/bulk/key-writer.ts';
+import type { KeyWrites, StreamedValue } from '../../../servers/redis/bulk/key-writes.ts';
+import { batchesBySize, type LargeStoredKey } from '../../../servers/redis/bulk/node-reader.ts';
 import {
-  MAX_REWRITTEN_BYTES,
-  restoreKeyCommand,
-  stoppingWriteError,
-  valueForTarget,
-} from '../../redis/restore/restore-keys.ts';
-import { readRestoreTargetLimits, readTargetRdbFormat } from '../../redis/restore/target.ts';
-import { valueParts } from '../../redis/values/dump-digest.ts';
-import { RedisValue } from '../../redis/values/redis-value.ts';
+  countRemoved,
+  refusedKeyError,
+  RefusedKeys,
+  type OnWritten,
+  type RefusedKeyCount,
+} from '../../../servers/redis/bulk/refused-keys.ts';
+import { readTargetRdbFormat } from '../../../servers/redis/bulk/write-limits.ts';
+import { nullIfCommandRefused } from '../../../servers/redis/errors.ts';
+import { decodeDumpPayload, DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../../servers/redis/rdb/restore-payload.ts';
+import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
+import type { RunContext } from '../../context.ts';
+import { valueParts, versionOfDumpedType } from '../../redis/values/dump-digest.ts';
 import type { RescueSource } from '../../take/rescue-backup.ts';
-import type { DatabasePair } from './compare-keys.ts';
-import { batchesBySize, keyPatternsOf, keysMatching, type KeyReader } from './key-reader.ts';
+import type { Side } from '../side.ts';
+import { findChosenKeys, keyPatternsOf, keysMatching, type DatabasePair } from './choose-keys.ts';
 
 export interface KeysCopy {
   readonly context: RunContext;
-  readonly source: KeyReader;
-  readonly databases: DatabasePair;
-  readonly isChosen: KeyPattern;
-}
-
-export interface UncopiedKeys {
-  /** `form`: the target's version has no such value. `large`: it takes no value of that size. `refused`: `detail` has its words. */
-  readonly why: 'form' | 'large' | 'refused';
-  readonly detail: string;
-  readonly keys: number;
-  readonly example: string;
+  readonly source: Side;
+  readonly databases: readonly DatabasePair[];
+  readonly patterns: readonly string[];
 }
 
 export interface CopiedKeys {
-  readonly copied: number;
-  /** They existed on the target, and were left alone. */
-  readonly kept: number;
-  readonly left: readonly UncopiedKeys[];
+  /** The keys that the target has taken, or has kept. */
+  readonly keys: number;
+  /** Those of them that the target had before. */
+  readonly existed: number;
+  /** False if some keys were sent twice, so that `existed` includes keys of the copy itself, or if the target did not tell. */
+  readonly isExistedExact: boolean;
+  readonly left: readonly RefusedKeyCount<'form' | 'large' | 'refused'>[];
 }
 
-interface Checkpoint extends CopiedKeys {
-  /** A cursor means nothing to another process. */
-  readonly process: string;
+interface Checkpoint extends Omit<CopiedKeys, 'isExistedExact'> {
+  /** Names the processes of both sides. A cursor means nothing to another source, and another target may lack the keys before it. */
+  readonly servers: string | null;
+  /** Counts the pairs of a database and a node that are finished. */
+  readonly part: number;
   readonly cursor: string;
 }
 
+const CHECKPOINT = journalKey<Checkpoint>('copy-position');
 const CHECKPOINT_EVERY_MS = 1000;
-const MAX_REASONS = 20;
-const UNLINK = respCommandHeader('UNLINK', 2);
 
-/** One result for each primary of the source. */
+/** Throws before anything is written if a pattern matches no key. `onKeys` gets the number so far. */
 export async function copyKeysFrom(
   copy: KeysCopy,
   replaces: boolean,
   onKeys: (keys: number) => void,
-): Promise<readonly CopiedKeys[]> {
-  const results: CopiedKeys[] = [];
-  for (const node of copy.source.nodes) results.push(await copyNode(copy, node, replaces, onKeys));
-  return results;
+): Promise<Read<CopiedKeys>> {
+  const { context, source, databases, patterns } = copy;
+  const writer = await KeyWriter.open({ ...context, redis: context.redis! });
+  return writer.write((writes, round) =>
+    walkingKeys([source.redis!], context.signal, async (walk) => {
+      const { unmatched } = await findChosenKeys(
+        walk,
+        databases.map(([from]) => from),
+        patterns,
+      );
+      if (unmatched.length > 0) throw noKeysError(source, unmatched);
+      const servers = walk.id && writer.primariesId && `${walk.id} ${writer.primariesId} ${round}`;
+      const saved = context.recorded(CHECKPOINT);
+      const from =
+        servers && saved?.servers === servers
+          ? saved
+          : { servers, part: 0, cursor: '0', keys: 0, existed: 0, left: [] };
+      await context.record(CHECKPOINT, from);
+      const copied = await copyFrom(from, { ...copy, walk, writes, replaces, onKeys });
+      return saved ? { ...copied, isExistedExact: false } : copied;
+    }),
+  );
 }
 
-async function copyNode(
-  { context, source, databases: [from, database], isChosen }: KeysCopy,
-  node: KeyReader['nodes'][number],
-  replaces: boolean,
-  onKeys: (keys: number) => void,
-): Promise<CopiedKeys> {
-  const redis = context.redis!;
-  const [form, sourceForm, { pieceBytes }, info] = await Promise.all([
-    readTargetRdbFormat(redis),
-    readTargetRdbFormat(source.redis),
-    readRestoreTargetLimits(redis),
-    source.redis.command(node.id, ['INFO', 'server']),
-  ]);
-  const process = parseInfo(String(info)).get('run_id') ?? '';
-  const journalled = journalKey<Checkpoint>(`copying ${node.id} ${from}`);
-  const saved = context.recorded(journalled);
-  const checkpoint = process !== '' && saved?.process === process ? saved : undefined;
-  let { copied, kept, left }: CopiedKeys = checkpoint ?? { copied: 0, kept: 0, left: [] };
-  onKeys(copied + kept);
-  if (checkpoint?.cursor === '0') return checkpoint;
+export const noKeysError = ({ profile }: Side, patterns: readonly string[]) =>
+  appError('not_found', 'between.no-keys', { source: profile.name, keys: patterns.join(', ') });
 
-  const leave = (why: UncopiedKeys['why'], detail: string, key: Buffer): void => {
-    const known = left.find((each) => each.why === why && (each.detail === detail || left.length >= MAX_REASONS));
-    const first = { why, detail, keys: 1, example: printableKeyName(key) };
-    left = known ? left.map((each) => (each === known ? { ...each, keys: each.keys + 1 } : each)) : [...left, first];
-  };
-  const batches = await KeyCommandBatcher.create<null>({ ...context, redis }, (reply, _note, key) => {
-    if (!(reply instanceof RespErrorReply)) copied += 1;
-    else if (reply.word === 'BUSYKEY') kept += 1;
-    else if (stoppingWriteError(reply, key())) throw stoppingWriteError(reply, key());
-    else leave('refused', shortRedisErrorMessage(reply), key());
-  });
-  const send = (key: Buffer, expiresAtMs: number | null, dump: Buffer): Promise<void> | void => {
-    const value = valueForTarget(form, new RedisValue(dump).encoding);
-    if (value === null) return leave('form', form!.name, key);
-    if (value.value.length + DUMP_PAYLOAD_OVERHEAD_BYTES > pieceBytes) return leave('large', '', key);
-    return batches.add(restoreKeyCommand({ key, database, expiresAtMs, replaces }, value, null));
-  };
-  const sendLarge = async (key: Buffer, expiresAtMs: number | null, { bytes, parts }: StreamedBulkReply) => {
-    if (bytes > pieceBytes) return leave('large', '', key);
-    const rest = parts[Symbol.asyncIterator]();
-    const first: Buffer = (await rest.next()).value;
-    // A payload tells its version only at its end.
-    const [type, written] = [first[0]!, sourceForm?.rdbVersion];
-    if (written === undefined || (form !== null && !canServerReadRdbType(type, written, form))) {
-      if (bytes > MAX_REWRITTEN_BYTES) return leave('form', form?.name ?? '', key);
-      return send(key, expiresAtMs, Buffer.concat([first, await buffer({ [Symbol.asyncIterator]: () => rest })]));
-    }
-    const command = { key, type, rdbVersion: restorePayloadVersion(type, written), expiresAtMs, replaces };
-    let isSent = false;
-    const commandParts = (): AsyncIterable<Buffer> => {
-      if (isSent) throw appError('unreachable', 'between.large-key-cut-off', { key: printableKeyName(key) });
-      isSent = true;
-      const value = valueParts(first.subarray(1), rest, bytes);
-      return restoreCommandParts(command, bytes - DUMP_PAYLOAD_OVERHEAD_BYTES, value);
+interface Copying extends KeysCopy {
+  readonly walk: KeyWalk;
+  readonly writes: KeyWrites;
+  readonly replaces: boolean;
+  readonly onKeys: (keys: number) => void;
+}
+
+async function copyFrom(start: Checkpoint, copying: Copying): Promise<CopiedKeys> {
+  const { context, databases, patterns, walk, writes, replaces, onKeys } = copying;
+  let { keys: done, existed } = start;
+  let isExistedExact = true;
+  const left = new RefusedKeys(start.left);
+  const onResultOf =
+    (wasThere: boolean): OnWritten =>
+    (result, key) => {
+      if (typeof result !== 'object') {
+        done += 1;
+        existed += Number(wasThere || result === 'exists');
+      } else if (result.why === 'memory') throw refusedKeyError(result, key());
+      else left.add({ why: result.why, detail: result.detail }, key());
     };
-    await batches.finish();
-    await batches.sendLarge({ key, database, note: null, parts: commandParts });
-  };
+  const [onAdded, onReplaced] = [onResultOf(false), onResultOf(true)];
 
-  try {
-    let savedMs = performance.now();
-    for await (const { keys, cursor } of source.pages(node, from, isChosen, { from: checkpoint?.cursor })) {
+  async function copyPage([from, database]: DatabasePair, keys: readonly Buffer[]): Promise<void> {
+    const [sizes, areThere] = await Promise.all([
+      walk.sizes(from, keys),
+      replaces ? writes.reader.exist(database, keys).catch(nullIfCommandRefused) : [],
+    ]);
+    isExistedExact &&= areThere !== null;
+    for (const { batch, isLarge } of batchesBySize([...keys.keys()], sizes)) {
+      const values = isLarge
+        ? []
+        : await walk.read(
+            from,
+            batch.map((index) => keys[index]!),
+          );
+      for (const [nth, index] of batch.entries()) {
+        const [key, stored, onResult] = [keys[index]!, values[nth], areThere?.[index] ? onReplaced : onAdded];
+        if (isLarge)
+          await writes.restoreLarge(
+            { key, database, replaces },
+            (use) =>
+              walk.readLarge(from, key, async (large) => use(large && (await streamedValueOf(large, walk.redis)))),
+            onResult,
+          );
+        if (!stored) continue;
+        trackBufferBytesForGc(stored.dump.length);
+        const place = { key, database, expiresAtMs: stored.expiresAtMs, replaces };
+        const waiting = writes.restore(place, decodeDumpPayload(stored.dump), onResult);
+        if (waiting) await waiting;
+      }
+    }
+  }
+
+  const parts = databases.flatMap((pair) => walk.nodes.map((node) => ({ pair, node })));
+  let savedMs = performance.now();
+  for (const [part, { pair, node }] of [...parts.entries()].slice(start.part)) {
+    const from = part === start.part ? start.cursor : '0';
+    for await (const { keys, cursor } of walk.pages(node, pair[0], keysMatching(patterns), { from })) {
       await context.untilContinued();
-      for (const { batch, isLarge } of batchesBySize(keys, await source.sizes(from, keys)))
-        for (const [index, stored] of (await source.read(from, batch, !isLarge)).entries()) {
-          if (stored === null) continue;
-          const [key, { expiresAtMs, dump }] = [batch[index]!, stored];
-          trackBufferBytesForGc(dump?.length ?? 0);
-          const sending = dump
-            ? send(key, expiresAtMs, dump)
-            : source.dumpLarge(from, key, async (reply) => reply && sendLarge(key, expiresAtMs, reply));
-          if (sending) await sending;
-        }
-      onKeys(keys.length);
-      if (cursor !== '0' && performance.now() - savedMs < CHECKPOINT_EVERY_MS) continue;
-      await batches.finish();
-      await context.record(journalled, { copied, kept, left, process, cursor });
+      await copyPage(pair, keys);
+      onKeys(done);
+      if (performance.now() - savedMs < CHECKPOINT_EVERY_MS) continue;
+      await writes.flush();
+      const position = { servers: start.servers, part: part + Number(cursor === '0'), cursor };
+      await context.record(CHECKPOINT, { ...position, keys: done, existed, left: left.reasons });
       savedMs = performance.now();
     }
-    return { copied, kept, left };
-  } finally {
-    await batches.close();
   }
+  await writes.flush();
+  onKeys(done);
+  return { keys: done, existed, isExistedExact, left: left.reasons };
 }
 
-/** Removes the chosen keys of the target that the source does not have. Returns how many. */
-export async function removeKeysNotInSource(
-  { context, source, databases: [from, database], isChosen }: KeysCopy,
-  target: KeyReader,
-): Promise<number> {
+/** A payload tells its version only at its end, so the server's own stands for it. */
+async function streamedValueOf(
+  { bytes, parts, expiresAtMs }: LargeStoredKey,
+  source: RedisAccess,
+): Promise<StreamedValue> {
+  const rest = parts[Symbol.asyncIterator]();
+  const first: Buffer = (await rest.next()).value;
+  const type = first[0]!;
+  return {
+    type,
+    rdbVersion: (await readTargetRdbFormat(source))?.rdbVersion ?? versionOfDumpedType(type),
+    expiresAtMs,
+    bytes: bytes - DUMP_PAYLOAD_OVERHEAD_BYTES,
+    parts: valueParts(first.subarray(1), rest, bytes),
+  };
+}
+
+/**
+ * Removes the chosen keys of the target that the source does not have. A pattern or a database for which the source has no key removes
+ * nothing, because the source may have been emptied. `unmatched` are such patterns.
+ */
+export async function removeKeysNotInSource({
+  context,
+  source,
+  databases,
+  patterns,
+}: KeysCopy): Promise<Read<{ readonly removed: number; readonly unmatched: readonly string[] }>> {
   let removed = 0;
-  const batches = await KeyCommandBatcher.create<null>({ ...context, redis: context.redis! }, (reply, _note, key) => {
-    if (!(reply instanceof RespErrorReply)) return void (removed += Number(reply));
-    const refusal = { of: printableKeyName(key()), messageOf: shortRedisErrorMessage(reply) };
-    throw stoppingWriteError(reply, key()) ?? appError('blocked', 'backup.redis-did-not-take', refusal);
-  });
-  try {
-    for (const node of target.nodes)
-      for await (const { keys } of target.pages(node, database, isChosen, { mayRepeat: true })) {
-        await context.untilContinued();
-        const areInSource = await source.exist(from, keys);
-        for (const key of keys.filter((_, index) => !areInSource[index]))
-          await batches.add({ key, database, head: UNLINK, note: null });
-      }
-    await batches.finish();
-    return removed;
-  } finally {
-    await batches.close();
-  }
+  const onResult = countRemoved((keys) => (removed += keys));
+  const walked = await writingKeys({ ...context, redis: context.redis! }, (writes) =>
+    walkingKeys([source.redis!, context.redis!], context.signal, async (ofSource, target) => {
+      const found = await findChosenKeys(
+        ofSource,
+        databases.map(([from]) => from),
+        patterns,
+      );
+      const isChosen = keysMatching(patterns.filter((each) => !found.unmatched.includes(each)));
+      for (const [from, database] of databases.filter(([each]) => found.databases.includes(each)))
+        for (const node of target.nodes)
+          for await (const { keys } of target.pages(node, database, isChosen, { mayRepeat: true })) {
+            await context.untilContinued();
+            const areInSource = await ofSource.exist(from, keys);
+            for (const key of keys.filter((_, index) => !areInSource[index]))
+              await writes.remove({ key, database }, onResult);
+          }
+      return found.unmatched;
+    }),
+  );
+  return { ...walked, value: { removed, unmatched: walked.value } };
 }
 
-export interface KeysEstimate {
-  readonly keys: number;
-  readonly bytes: number;
-  /** Every key was seen, so the count is exact. */
-  readonly isWhole: boolean;
-}
-
-const SAMPLE_KEYS = 5000;
-
-/** From the first pages of each node's scan. With `withinMs` of Infinity, it finds a chosen key if there is one. */
-export async function estimateKeys(
-  reader: KeyReader,
-  database: number,
-  isChosen: KeyPattern,
-  withinMs = 1500,
-): Promise<KeysEstimate> {
-  const untilMs = performance.now() + withinMs;
-  const ofNodes = reader.nodes.map(async (node): Promise<KeysEstimate> => {
-    let [seen, keys, bytes] = [0, 0, 0];
-    for await (const page of reader.pages(node, database, (key) => ++seen > 0 && isChosen(key))) {
-      keys += page.keys.length;
-      for (const size of await reader.sizes(database, page.keys)) bytes += size;
-      if (page.cursor === '0' || (keys < SAMPLE_KEYS && performance.now() < untilMs)) continue;
-      const scale = Number(await reader.redis.inDatabase(database).command(node.id, ['DBSIZE'])) / Math.max(1, seen);
-      return { keys: Math.round(keys * scale), bytes: Math.round(bytes * scale), isWhole: false };
-    }
-    return { keys, bytes, isWhole: true };
-  });
-  return sumOfEstimates(await Promise.all(ofNodes));
-}
-
-export const sumOfEstimates = (all: readonly KeysEstimate[]): KeysEstimate =>
-  all.reduce((a, b) => ({ keys: a.keys + b.keys, bytes: a.bytes + b.bytes, isWhole: a.isWhole && b.isWhole }), {
-    keys: 0,
-    bytes: 0,
-    isWhole: true,
-  });
-
-/** The chosen keys of all primaries, for one rescue backup. */
-export function chosenKeysToRescue(target: KeyReader, databases: readonly number[], patterns: string): RescueSource {
+/** The chosen keys of all primaries, for one rescue backup. It is not finished if the walk may have missed a key. */
+export function chosenKeysToRescue(target: KeyWalk, databases: readonly number[], patterns: string): RescueSource {
   const isChosen = keysMatching(keyPatternsOf(patterns));
   const [first, ...otherShards] = target.nodes.map((node): RescueSource => ({
     database: 'redis',
@@ -234,6 +224,8 @@ export function chosenKeysToRescue(target: KeyReader, databases: readonly number
       async list(copy) {
         for (const database of databases)
           for await (const { keys } of target.pages(node, database, isChosen)) await copy(database, keys);
+        if (node === target.nodes.at(-1) && (await target.readSlotChange()) !== 'none')
+          throw appError('conflict', 'backup.slots-moved-between-shards-while');
       },
     },
   }));

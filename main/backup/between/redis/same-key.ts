@@ -17,7 +17,6 @@ import {
 } from '../../redis/values/redis-value.ts';
 import { expiryText, memberText, orderedParts, redisValueText } from '../../redis/values/value-text.ts';
 import { MAX_FIELDS_NAMED, type DifferenceDetails } from '../findings.ts';
-import type { StoredKey } from './key-reader.ts';
 
 /** What is kept of a value that is too large to hold. */
 export interface LargeValue {
@@ -26,7 +25,10 @@ export interface LargeValue {
   readonly digest: Buffer;
 }
 
-export interface ComparedKey extends StoredKey {
+export interface ComparedKey {
+  readonly expiresAtMs: number | null;
+  /** Null if the value is `large`. */
+  readonly dump: Buffer | null;
   readonly large?: LargeValue;
 }
 

@@ -16,12 +16,12 @@ import { readCollectionMetadata } from '../../mongo/restore/load-collection.ts';
 import { DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../../servers/redis/rdb/restore-payload.ts';
 import { countUnrestorableKeys } from '../../redis/restore/each-key.ts';
 import { estimateRestoreMemory } from '../../redis/restore/room-for-keys.ts';
+import { readRestoreTargetLimits, readPersistenceModes } from '../../redis/restore/target.ts';
 import {
-  readRestoreTargetLimits,
-  readPersistenceModes,
   readTargetRdbFormat,
   deniedRestoreCommands,
-} from '../../redis/restore/target.ts';
+  settingsToRaise,
+} from '../../../servers/redis/bulk/write-limits.ts';
 import {
   collectionsToRestore,
   restoreTargetNamespace,
@@ -156,11 +156,11 @@ const fitCheck = (data: RestorePlanData): CheckStep =>
     const { keys, database, leavesUnfit } = data.redis!;
     const limits = await readRestoreTargetLimits(context.redis!);
     const largest = Math.max(0, ...shards.map(({ largestValueBytes }) => largestValueBytes ?? 0));
-    const isLarge = largest + DUMP_PAYLOAD_OVERHEAD_BYTES > limits.pieceBytes;
+    const isLarge = largest + DUMP_PAYLOAD_OVERHEAD_BYTES > limits.valueBytes;
     // The manifest counts the keys outside database 0, but does not say in which databases they are.
     const mayLackDatabase = (database ?? Infinity) >= limits.databases && limits.databases !== Infinity;
     const elsewhere = mayLackDatabase ? shards.reduce((sum, { keysElsewhere }) => sum + keysElsewhere, 0) : 0;
-    const values = { largest, limit: limits.pieceBytes };
+    const values = { largest, limit: limits.valueBytes };
     if (!isLarge && elsewhere === 0) return { ok: true, text: text('redisLargest.ok', values) };
     if (leavesUnfit) return { ok: true, text: text('redisLargest.leaves') };
     // For a backup in a bucket, only the totals are known, not the keys.
@@ -179,8 +179,11 @@ const fitCheck = (data: RestorePlanData): CheckStep =>
           onKeys: () => undefined,
         });
     if (unfit.database > 0) return failedCheckFromErrorKey('backup.keys-in-other-databases', { keys: unfit.database });
+    const raises = settingsToRaise(limits, largest + DUMP_PAYLOAD_OVERHEAD_BYTES).map(
+      (name) => `CONFIG SET ${name} ${2 * largest}`,
+    );
     if (unfit.large > 0)
-      return failedCheckFromErrorKey('backup.value-too-large', { ...values, wanted: String(2 * largest) });
+      return failedCheckFromErrorKey('backup.value-too-large', { ...values, commands: raises.join('; ') });
     return { ok: true, text: text('redisLargest.chosen') };
   });
 
@@ -192,6 +195,7 @@ export const redisRestoreMemoryCheck = (data: RestorePlanData): CheckStep =>
     const nowMs = (await redisClock(context.redis!, context.clock)).now();
     const nodes = await estimateRestoreMemory({
       redis: context.redis!,
+      signal: context.signal,
       manifest: await manifestOf(context, data),
       set: data.fetchFrom ? null : await context.backups.open(data.set),
       isChosen: (entry) =>

@@ -1,7 +1,7 @@
 // The steps that restore Redis to a point in time. The stream is replayed into a temporary backup, and the steps of an ordinary restore
 // then read that backup. A console that resumes the run and does not find it replays again.
 
-import { textsOf } from '../../../../shared/text.ts';
+import { textsOf, wordingToText } from '../../../../shared/text.ts';
 import { planRedisPitr } from '../../recovery/planner.ts';
 import { keyRestoreOptions } from '../../restore/run/redis-keys.ts';
 import { redisBackupSize, REPLAYED_KEYS_JOURNAL_KEY } from '../../restore/timing.ts';
@@ -20,7 +20,7 @@ import {
 import { estimateRestoreMemory } from '../../redis/restore/room-for-keys.ts';
 import { defaultReplayServerId } from '../../scratch/spare-server.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
-import { appError } from '../../../kit/app-error.ts';
+import { appError, errorPart } from '../../../kit/app-error.ts';
 import type { ActStep, CheckStep, StepContext } from '../job.ts';
 import type { JobContext } from '../../context.ts';
 import type { ChangeEstimate } from '../../../steps/step.ts';
@@ -103,7 +103,13 @@ const roomAtTimeCheck = (data: RestorePlanData, time: RedisPitrTarget): CheckSte
   check('redisRoom', async (context) => {
     const { histories } = await planRedisPitr(context.backups, context.profile.id, time, context.signal);
     const { manifest } = histories[0]!.set;
-    const nodes = await estimateRestoreMemory({ redis: context.redis!, manifest, set: null, isChosen: () => true });
+    const nodes = await estimateRestoreMemory({
+      ...context,
+      redis: context.redis!,
+      manifest,
+      set: null,
+      isChosen: () => true,
+    });
     if (nodes.length === 0) return { ok: true, text: text('redisRoom.unlimited') };
     const grownBytes = MEMORY_PER_RDB_BYTE * histories.reduce((sum, { streamBytes }) => sum + streamBytes, 0);
     const least = nodes.reduce((a, b) => (a.freeBytes - a.needBytes <= b.freeBytes - b.needBytes ? a : b));
@@ -154,7 +160,7 @@ const estimate =
       const options = await keyRestoreOptions(reading(context, set), data, async ({ clock }) => clock.now());
       const { changes, text: summary } = await estimateRedisRestoreChanges(options, data);
       const after = text(data.redis!.removesNewer ? 'after.newer.remove' : 'after.stays');
-      const newer = { where: '*', now: text('now.newer', { keys: await eachKeyNotInBackup(options) }), after };
+      const newer = { where: '*', now: text('now.newer', { keys: (await eachKeyNotInBackup(options)).value }), after };
       return { text: summary, changes: [...changes, newer] };
     });
 
@@ -177,7 +183,10 @@ export const removeNewer = (data: RestorePlanData): ActStep =>
     async act(context) {
       // The newer keys of a whole queue went with its restore. What its workers have written since belongs to the restored jobs.
       const whole = (context.recorded(RESTORED_QUEUES) ?? []).filter(({ verdict }) => verdict === 'whole');
-      const keys = await removeKeysNotInBackup(withoutQueues(await keyRestoreOptions(context, data), whole));
+      const { value: keys, covers } = await removeKeysNotInBackup(
+        withoutQueues(await keyRestoreOptions(context, data), whole),
+      );
+      if (covers === 'part') await context.missing('redis-newer', wordingToText(errorPart('between.slots-moved')));
       return text('redisNewer.done', { keys: keys + (context.recorded(REMOVED_OF_QUEUES) ?? 0) });
     },
   });

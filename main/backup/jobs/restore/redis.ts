@@ -13,7 +13,7 @@ import { readFunctionLibraries, loadFunctionLibraries } from '../../redis/restor
 import { restoreKeys, type UnrestoredKeys } from '../../redis/restore/restore-keys.ts';
 import { countRestoredSince, readRestoreCounters, type RestoreCounters } from '../../redis/restore/restore-counters.ts';
 import { evictedKeysByNode } from '../../redis/restore/room-for-keys.ts';
-import { readPersistenceModes, readTargetRdbFormat, saveRdbSnapshot } from '../../redis/restore/target.ts';
+import { readPersistenceModes, saveRdbSnapshot } from '../../redis/restore/target.ts';
 import {
   keyRestoreOptions,
   restoreDefinitions,
@@ -87,18 +87,17 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
       const policy = wasBegun && conflict === 'fail' ? 'skip' : conflict;
       const redis = context.redis!;
       const whole = await decideQueues(context, data);
-      const [evicted, counters, options, form] = await Promise.all([
+      const [evicted, counters, options] = await Promise.all([
         context.recorded(EVICTED) === undefined ? evictedKeysByNode(redis) : undefined,
         !wasBegun && conflict !== 'replace' ? readRestoreCounters(redis) : undefined,
         keyRestoreOptions(context, data),
-        readTargetRdbFormat(redis),
       ]);
       if (evicted !== undefined) await context.record(EVICTED, evicted);
       if (counters !== undefined) await context.record(COUNTERS, counters);
       let isRepeated = wasBegun;
       const { expired, left, removed, ...replied } = await restoreKeys({
         ...options,
-        form,
+        mayEvict: data.redis!.whenFull === 'go-on',
         whole,
         conflict: policy,
         onAgain() {
@@ -133,7 +132,10 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
         !context.recorded(RESTORED_QUEUES) &&
         Object.values(figures).every((count) => count === 0);
       // With `removesNewer`, a pattern may be meant for keys that did not exist then.
-      if (isUnmatched && !(removesNewer && (await eachKeyNotInBackup(await keyRestoreOptions(context, data))) > 0))
+      if (
+        isUnmatched &&
+        !(removesNewer && (await eachKeyNotInBackup(await keyRestoreOptions(context, data))).value > 0)
+      )
         await context.missing(
           'redis-unmatched',
           pattern === '*' ? text('redis.emptyDatabase', { database: database! }) : text('redis.unmatched', { pattern }),

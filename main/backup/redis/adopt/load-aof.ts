@@ -15,7 +15,7 @@ import { encodeRespCommand, RespErrorReply } from '../../../servers/redis/wire/r
 import { toBackupStoreError } from '../../set/errors.ts';
 import { isReplayableCommand, searchCommandOf } from '../decoder/commands.ts';
 import { isValkeyRdbVersion } from '../../../servers/redis/rdb/rdb-grammar.ts';
-import { rdbFormatFromInfo } from '../restore/target.ts';
+import { rdbFormatFromInfo } from '../../../servers/redis/bulk/write-limits.ts';
 import type { ShardImportFiles } from './find-shards.ts';
 import { type RdbOrAofSummary, scanRdbOrAofFile } from './read-part.ts';
 import { truncateRegularFile } from '../../../kit/files/plain-file.ts';

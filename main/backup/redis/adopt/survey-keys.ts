@@ -4,7 +4,8 @@ import { SLOT_COUNT, slotOfKey, type SlotRange } from '../../../../shared/slots.
 import { limits } from '../../../../shared/limits.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { LargeRdbEntry, RdbEntry } from '../rdb/rdb-reader.ts';
-import { redisKeyFingerprint, printableKeyName } from '../restore/keys.ts';
+import { redisKeyFingerprint } from '../restore/keys.ts';
+import { printableKeyName } from '../../../servers/redis/keys/key-name.ts';
 
 export interface ShardKeyIterator {
   readonly path: string;

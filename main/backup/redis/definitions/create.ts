@@ -19,7 +19,7 @@ import {
   type TextReply,
 } from './on-server.ts';
 import { primariesOf } from '../../../servers/redis/reading/read-with-retry.ts';
-import { printableKeyName } from '../restore/keys.ts';
+import { printableKeyName } from '../../../servers/redis/keys/key-name.ts';
 import { isError } from '../../../../shared/errors/kinds.ts';
 
 interface CreateOptions {
@@ -53,22 +53,21 @@ export async function createDefinitions(
 ): Promise<readonly MissingDefinition[]> {
   if (definitions.length === 0) return [];
   const { redis, signal } = options;
-  const owners = new SlotOwners(redis);
-  if (options.node === undefined) await owners.refresh();
+  const owners = options.node === undefined ? await SlotOwners.read(redis) : null;
   const missing = new Map<string, MissingDefinition>();
   const onMissing: OnMissing = (definition, reason, isRedirected) => {
     const label = definitionLabel(definition);
     missing.set(label, { label, reason, ...(isRedirected && { redirected: definition }) });
   };
-  const nodes = options.node === undefined ? owners.nodes : [options.node];
+  const nodes = owners?.nodes ?? [options.node!];
   const spansSlots = ({ kind, words }: RedisDefinition): boolean =>
     kind === 'rule' && slotOfKey(definitionBytes(words[0]!)) !== slotOfKey(definitionBytes(words[1]!));
-  const impossible = new Set(owners.isCluster ? definitions.filter((each) => !each.lacks && spansSlots(each)) : []);
+  const impossible = new Set(owners?.isCluster ? definitions.filter((each) => !each.lacks && spansSlots(each)) : []);
   for (const rule of impossible) onMissing(rule, errorPart('definitions.cross-slot'));
   for (const kind of Object.keys(DEFINITION_COMMANDS))
     for (const node of nodes) {
       const isHere = ({ words }: RedisDefinition): boolean =>
-        kind !== 'rule' || (options.node ?? owners.of(definitionBytes(words[0]!))) === node;
+        kind !== 'rule' || (options.node ?? owners!.of(definitionBytes(words[0]!))) === node;
       const own = definitions.filter((each) => each.kind === kind && !impossible.has(each) && isHere(each));
       for (const [database, all] of Map.groupBy(own, (each) => each.database ?? 0))
         for (let from = 0; from < all.length; from += limits.pipelineCommands) {

@@ -1,5 +1,8 @@
 // Function libraries as definitions, from their code, from the payload of FUNCTION RESTORE, or from a server.
 
+import { evidenceOf, read, type Evidence } from '../../../kit/evidence.ts';
+import { isRedisError } from '../../../servers/redis/errors.ts';
+import { numericInfoField, parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import { libraryName } from '../restore/functions.ts';
@@ -31,8 +34,16 @@ export function librariesInList(reply: TextReply | Error | undefined): readonly 
 }
 
 /** INFO comes first, because a server before Redis 7 would count FUNCTION as a client's error. */
-export async function listLibraries(redis: RedisAccess, node: string): Promise<readonly RedisDefinition[]> {
-  const [info] = await askInLatin1(redis, node, [['INFO', 'memory']]);
-  if (!/^number_of_libraries:[1-9]/m.test(String(info))) return [];
-  return librariesInList((await askInLatin1(redis, node, [['FUNCTION', 'LIST', 'WITHCODE']]))[0]);
+export async function listLibraries(redis: RedisAccess, node: string): Promise<Evidence<readonly RedisDefinition[]>> {
+  const sections = await askInLatin1(redis, node, [
+    ['INFO', 'server'],
+    ['INFO', 'memory'],
+  ]);
+  const info = parseInfo(sections.join('\r\n'));
+  const count = numericInfoField(info, 'number_of_libraries');
+  if (count === 0 || Number.parseInt(info.get('redis_version') ?? '', 10) < 7) return read([]);
+  const [reply] = await askInLatin1(redis, node, [['FUNCTION', 'LIST', 'WITHCODE']]);
+  // A service that neither counts libraries nor offers the command has none.
+  if (count === null && isRedisError(reply, 'withheld')) return read([]);
+  return reply instanceof Error ? evidenceOf(Promise.reject(reply)) : read(librariesInList(reply));
 }

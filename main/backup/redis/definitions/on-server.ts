@@ -3,7 +3,7 @@
 import { AppError } from '../../../../shared/errors.ts';
 import { nullIfCommandRefused } from '../../../servers/redis/errors.ts';
 import { databasesInUse } from '../../../servers/redis/keys/databases.ts';
-import type { RedisAccess, RedisBufferReply } from '../../../servers/redis/redis-access.ts';
+import type { RedisAccess, RedisBufferReply, RedisCommand } from '../../../servers/redis/redis-access.ts';
 import {
   compactionRuleDefinition,
   definitionBytes,
@@ -12,13 +12,14 @@ import {
   synonymDefinitions,
 } from './definition.ts';
 import { TIME_SERIES_TYPE } from './time-series.ts';
+import { scanPages } from '../../../servers/redis/keys/scan-pages.ts';
 
 /** In latin1. */
 export type TextReply = string | readonly TextReply[];
 
 const BUILT_IN_MODULES = ['lua', 'vectorset'];
 const TIMEOUT_MS = 60_000;
-const PAGE_KEYS = '1000';
+const PAGE_KEYS = 1000;
 
 const asText = (reply: RedisBufferReply): TextReply =>
   Array.isArray(reply) ? reply.map(asText) : Buffer.isBuffer(reply) ? reply.toString('latin1') : String(reply ?? '');
@@ -137,13 +138,9 @@ export async function readCompactionRules(
   const rules: RedisDefinition[] = [];
   for (const { database } of await databasesInUse(redis, [{ id: node }])) {
     const access = redis.inDatabase(database);
-    let cursor = '0';
-    do {
-      signal.throwIfAborted();
-      const [page] = await askInLatin1(access, node, [['SCAN', cursor, 'COUNT', PAGE_KEYS, 'TYPE', TIME_SERIES_TYPE]]);
-      if (page instanceof Error) throw page;
-      const keys = wordsOf(listOf(page)[1]);
-      cursor = String(listOf(page)[0]);
+    const send = (scan: RedisCommand) => access.commandBuffer(node, scan, { signal, timeoutMs: TIMEOUT_MS });
+    for await (const { names } of scanPages(send, { count: PAGE_KEYS, type: TIME_SERIES_TYPE })) {
+      const keys = names.borrowAll().map((name) => name.toString('latin1'));
       const infos = await askInLatin1(
         access,
         node,
@@ -155,7 +152,7 @@ export async function readCompactionRules(
           rules.push({ kind: 'rule', database, words: [keys[at]!, '*'], lacks: 'definition' });
         else rules.push(...compactionRulesFromInfo(database, keys[at]!, info));
       }
-    } while (cursor !== '0');
+    }
   }
   return rules;
 }

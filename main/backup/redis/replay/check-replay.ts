@@ -7,10 +7,12 @@ import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess, RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { ReplicatedCommandReader, type ReplicatedCommand } from '../decoder/command-reader.ts';
 import type { KeyWrite } from '../decoder/commands.ts';
-import { printableKeyName, readInDatabase } from '../restore/keys.ts';
+import { printableKeyName } from '../../../servers/redis/keys/key-name.ts';
 import { hyperLogLogRegisters } from '../values/hyperloglog.ts';
 import { HASH_FIELD_TTL_RDB_TYPES } from '../values/redis-value.ts';
 import { isRedisError } from '../../../servers/redis/errors.ts';
+
+const ANSWER_MS = 60_000;
 
 /** A place between two commands of an AOF. */
 export interface AofPosition {
@@ -67,7 +69,7 @@ export async function requireExpectedKeys(
   for (const [database, all] of Map.groupBy(expected, (each) => each.database))
     for (let from = 0; from < all.length; from += limits.pipelineCommands) {
       const keys = all.slice(from, from + limits.pipelineCommands);
-      const replies = await readInDatabase(redis, node, database, keys.map(question));
+      const replies = await redis.inDatabase(database).pipeline(node, keys.map(question), { timeoutMs: ANSWER_MS });
       for (const [index, { key, command, state }] of keys.entries()) {
         const reply = replies[index];
         if (reply instanceof Error && !isRedisError(reply, 'no-key', 'WRONGTYPE')) throw reply;

@@ -21,7 +21,6 @@ import { readExpectedKeys, requireExpectedKeys } from './check-replay.ts';
 import type { RedisPitrTarget, ShardHistory } from './history.ts';
 import { reconcileKeyMigrations } from './migrations.ts';
 import { finishAof, type ShardAof, writeAof } from './write-aof.ts';
-import { readInDatabase } from '../restore/keys.ts';
 import { REPLAY_EXPIRY_OFFSET_MS, replayShardOverNetwork } from './send-shard.ts';
 import { scanShard } from '../scan/scan-shard.ts';
 import { readRedisWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
@@ -194,9 +193,7 @@ const loadShard: typeof replayShardOverNetwork = async ({ base }, { path, names 
 
 async function keepOnly(databases: ReadonlySet<number>, redis: RedisAccess, node: string): Promise<void> {
   for (const { database } of await databasesInUse(redis, [{ id: node }])) {
-    if (databases.has(database)) continue;
-    const [reply] = await readInDatabase(redis, node, database, [['FLUSHDB', 'ASYNC']]);
-    if (reply instanceof Error) throw reply;
+    if (!databases.has(database)) await redis.inDatabase(database).command(node, ['FLUSHDB', 'ASYNC']);
   }
 }
 

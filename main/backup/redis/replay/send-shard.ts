@@ -11,7 +11,7 @@ import { requireOnlyDataCommands } from '../adopt/load-aof.ts';
 import { HASH_FIELD_TTL_RDB_TYPES } from '../values/redis-value.ts';
 import { readFunctionLibraries, loadFunctionLibraries } from '../restore/functions.ts';
 import { restoreKeys } from '../restore/restore-keys.ts';
-import { readTargetRdbFormat } from '../restore/target.ts';
+import { readTargetRdbFormat } from '../../../servers/redis/bulk/write-limits.ts';
 import { ReplicationCommandCursor } from '../decoder/command-cursor.ts';
 import type { ShardHistory } from './history.ts';
 import type { ShardAof } from './write-aof.ts';
@@ -97,7 +97,7 @@ export async function replayShardOverNetwork(
       conflict: 'replace',
     } as const;
     const unwatched = { onKeys: () => undefined, onAgain: () => undefined };
-    const { left } = await restoreKeys({ redis, set, inSet, clock, signal, form, ...all, ...unwatched });
+    const { left } = await restoreKeys({ redis, set, inSet, clock, signal, mayEvict: true, ...all, ...unwatched });
     if (left.length > 0) throw refused();
     const { definitions } = await readBackupInventory(set, [base], signal);
     if ((await createDefinitions(definitions, receiver)).length > 0) throw refused();

@@ -4,7 +4,7 @@ import { contiguousReplStreams, type ContiguousReplStream } from '../../../../sh
 import { AppError } from '../../../../shared/errors.ts';
 import { readReplicatedCommands } from '../decoder/command-reader.ts';
 import type { RestoredKeysComparison, KeyDifference } from './compare-keys.ts';
-import { printableKeyName } from './keys.ts';
+import { printableKeyName } from '../../../servers/redis/keys/key-name.ts';
 import { readRedisSlices } from '../stream/read-stream.ts';
 import type { RecoveryContext } from '../../context.ts';
 import { CONTINUOUS_BACKUP_WAIT_MS, waitForContinuousBackup } from '../../recovery/until-saved.ts';

@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../../shared/clock.ts';
 import { limits } from '../../../../shared/limits.ts';
-import type { RedisAccess, RedisBufferReply } from '../../../servers/redis/redis-access.ts';
+import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { ContentHash } from '../../mongo/bson/content-hash.ts';
 import type { RedisManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
@@ -12,18 +12,12 @@ import { readBackupFileRange } from '../../set/read-file.ts';
 import { RDB_MODULE_TYPE } from '../../../servers/redis/rdb/rdb-grammar.ts';
 import type { LargeRdbEntry, RdbEntry } from '../rdb/rdb-reader.ts';
 import { concatLengthPrefixed, EXPIRED_VALUE_DIGEST } from '../rdb/value-digest.ts';
-import { chooseKeyExpiryQuery } from './compare-keys.ts';
-import { digestOfDump, digestOfLargeValue, digestOfValue, readLargeValueDigest } from '../values/dump-digest.ts';
+import { digestOfDump, digestOfLargeValue, digestOfLongDump, digestOfValue } from '../values/dump-digest.ts';
 import { readRdbFile } from './each-key.ts';
-import {
-  CLOCKS_APART_MS,
-  readInDatabase,
-  getOrCreateKeyFamily,
-  hasExpired,
-  sortFamiliesByKeyCount,
-  printableKeyName,
-} from './keys.ts';
-import { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
+import { CLOCKS_APART_MS, isSameExpiry, getOrCreateKeyFamily, hasExpired, sortFamiliesByKeyCount } from './keys.ts';
+import { printableKeyName } from '../../../servers/redis/keys/key-name.ts';
+import { KeyReader } from '../../../servers/redis/bulk/key-reader.ts';
+import type { StoredKey } from '../../../servers/redis/bulk/node-reader.ts';
 import { opaqueValueDigest } from '../values/opaque-digest.ts';
 import { RedisValue } from '../values/redis-value.ts';
 
@@ -49,7 +43,6 @@ export interface CompareKeyFamiliesOptions {
 }
 
 const MAX_FAMILIES = 200;
-const NO_KEY = -2;
 const NO_DIGEST = Buffer.alloc(0);
 
 interface Expected extends Pick<RdbEntry, 'key' | 'database' | 'expiresAtMs'> {
@@ -63,41 +56,33 @@ interface Expected extends Pick<RdbEntry, 'key' | 'database' | 'expiresAtMs'> {
 }
 
 /** What the server has under a key. */
-interface Found {
-  readonly isThere: boolean;
-  readonly expiry: number;
-  /** Null if the key is not there, or not looked into. */
+interface Found extends Omit<StoredKey, 'dump'> {
+  /** Null if the value was not looked into. */
   readonly digest: Buffer | null;
 }
 
 /** Ignores keys and fields that have expired. */
 export async function compareKeyFamilies(options: CompareKeyFamiliesOptions): Promise<readonly KeyFamilyComparison[]> {
   const { redis, set, inSet, clock, signal, onKeys } = options;
-  const owners = new SlotOwners(redis);
-  await owners.refresh();
-  const question = await chooseKeyExpiryQuery(redis, clock);
+  await using reader = await KeyReader.open(redis, signal);
   const families = new Map<string, Family>();
   let batch: Expected[] = [];
   let [bytes, keys] = [0, 0];
-  const compare = (expected: Expected, found: Found, askedMs: number): void => {
-    const isInTime = question.isAt(found.expiry, expected.expiresAtMs, askedMs);
-    const family = getOrCreateKeyFamily(families, expected.key, MAX_FAMILIES, (name) => new Family(name));
-    family.add(expected, { ...found, isInTime }, clock);
+  const compare = (expected: Expected, found: Found | null): void => {
+    getOrCreateKeyFamily(families, expected.key, MAX_FAMILIES, (name) => new Family(name)).add(expected, found, clock);
     keys += 1;
   };
   const flush = async (): Promise<void> => {
     const sent = batch;
     [batch, bytes] = [[], 0];
-    for (const [nodeId, database, mine] of owners.homesOf(sent)) {
-      const askedMs = clock.now();
-      const commands = mine.flatMap(({ key }) => [
-        [question.command, key],
-        ['DUMP', key],
-      ]);
-      const replies = await readInDatabase(redis, nodeId, database, commands);
-      for (const [index, expected] of mine.entries())
-        compare(expected, foundOf(replies[2 * index], replies[2 * index + 1], expected.asOfMs), askedMs);
-    }
+    for (const [database, own] of Map.groupBy(sent, (each) => each.database))
+      for (const [index, stored] of (
+        await reader.read(
+          database,
+          own.map(({ key }) => key),
+        )
+      ).entries())
+        compare(own[index]!, stored && { ...stored, digest: digestOf(stored.dump, own[index]!.asOfMs) });
     onKeys(keys);
   };
   for (const { file, rdbVersion } of inSet.shards) {
@@ -125,17 +110,14 @@ export async function compareKeyFamilies(options: CompareKeyFamiliesOptions): Pr
     for (const entry of large) {
       signal.throwIfAborted();
       const { key, database, type } = entry;
-      const nodeId = owners.of(key);
       const asOfMs = clock.now() + CLOCKS_APART_MS;
       const digest = await digestOfLargeValue({ type, rdbVersion, asOfMs }, readBackupFileRange(set, file, entry));
-      const askedMs = clock.now();
-      const [expiry] = await readInDatabase(redis, nodeId, database, [[question.command, key]]);
-      if (expiry instanceof Error) throw expiry;
-      const found =
-        digest === null
-          ? { isThere: expiry !== NO_KEY, digest }
-          : await readLargeValueDigest(redis, { node: nodeId, database, key }, signal, asOfMs);
-      compare(expectedOf(entry, digest, asOfMs), { ...found, expiry: Number(expiry) }, askedMs);
+      const found = await reader.readLarge(
+        database,
+        key,
+        async (stored) => stored && { ...stored, digest: digest && (await digestOfLongDump(stored, asOfMs)) },
+      );
+      compare(expectedOf(entry, digest, asOfMs), found);
       onKeys(keys);
     }
   }
@@ -151,19 +133,8 @@ function expectedOf(
   return { key: Buffer.from(key), database, expiresAtMs, digest, asOfMs, isOfModule: type === RDB_MODULE_TYPE };
 }
 
-function foundOf(
-  expiry: RedisBufferReply | Error | undefined,
-  dump: RedisBufferReply | Error | undefined,
-  asOfMs: number,
-): Found {
-  for (const reply of [expiry, dump]) if (reply instanceof Error) throw reply;
-  const isThere = Buffer.isBuffer(dump);
-  return {
-    isThere,
-    expiry: Number(expiry),
-    digest: isThere ? (digestOfDump(dump, asOfMs) ?? opaqueValueDigest(new RedisValue(dump).encoding)) : null,
-  };
-}
+const digestOf = (dump: Buffer, asOfMs: number): Buffer =>
+  digestOfDump(dump, asOfMs) ?? opaqueValueDigest(new RedisValue(dump).encoding);
 
 class Family {
   readonly #name: string;
@@ -177,16 +148,16 @@ class Family {
     this.#name = name;
   }
 
-  add(expected: Expected, found: Found & { readonly isInTime: boolean }, clock: Clock): void {
+  add(expected: Expected, found: Found | null, clock: Clock): void {
     const { key, database, expiresAtMs, digest, isOfModule } = expected;
-    if (!found.isThere && (isOfModule || digest === EXPIRED_VALUE_DIGEST || hasExpired(expected, clock))) return;
+    if (!found && (isOfModule || digest === EXPIRED_VALUE_DIGEST || hasExpired(expected, clock))) return;
     this.#keys += 1;
     this.#hash.add(
       concatLengthPrefixed([Buffer.from(String(database)), key, digest ?? NO_DIGEST, Buffer.from(String(expiresAtMs))]),
     );
-    const isSame = digest && found.digest && (found.digest.equals(digest) || (expected.isOpaque ? null : false));
-    if (found.isThere && isSame === null) this.#uncompared += 1;
-    if (found.isThere && found.isInTime && isSame !== false) return;
+    const isSame = digest && found?.digest && (found.digest.equals(digest) || (expected.isOpaque ? null : false));
+    if (found && isSame === null) this.#uncompared += 1;
+    if (found && isSameExpiry(found, expiresAtMs) && isSame !== false) return;
     this.#different += 1;
     this.#example ??= printableKeyName(key);
   }

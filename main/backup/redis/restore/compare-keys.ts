@@ -2,24 +2,23 @@
 
 import type { Clock } from '../../../../shared/clock.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
-import { respCommandHeader } from '../../../servers/redis/wire/command-writer.ts';
 import { RespErrorReply, type FlatRespReply } from '../../../servers/redis/wire/resp.ts';
 import { readBackupFileRange } from '../../set/read-file.ts';
 import type { EncodedRdbValue } from '../../../servers/redis/rdb/older-form.ts';
 import { EXPIRED_VALUE_DIGEST } from '../rdb/value-digest.ts';
-import { digestOfDump, digestOfLargeValue, digestOfValue, readLargeValueDigest } from '../values/dump-digest.ts';
+import { digestOfDump, digestOfLargeValue, digestOfLongDump, digestOfValue } from '../values/dump-digest.ts';
 import { DUMP_PAYLOAD_FOOTER_BYTES, HASH_FIELD_TTL_RDB_TYPES, RedisValue } from '../values/redis-value.ts';
 import { type KeyToRestore, eachKeyToRestore, type KeyRestoreContext } from './each-key.ts';
-import { KeyCommandBatcher } from './key-batches.ts';
-import { CLOCKS_APART_MS, hasExpired, hasExpiredAt, shortRedisErrorMessage, printableKeyName } from './keys.ts';
-import { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
+import type { KeyReplyHandler } from '../../../servers/redis/bulk/command-batch.ts';
+import { refusalOf } from '../../../servers/redis/bulk/refused-keys.ts';
+import { checkingKeys } from '../../../servers/redis/bulk/key-batches.ts';
+import { CLOCKS_APART_MS, hasExpired, hasExpiredAt } from './keys.ts';
+import { printableKeyName } from '../../../servers/redis/keys/key-name.ts';
+import { KeyReader } from '../../../servers/redis/bulk/key-reader.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { readRedisWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
 import { nullIfCommandRefused } from '../../../servers/redis/errors.ts';
 import { opaqueValueDigest } from '../values/opaque-digest.ts';
-
-const EXISTS = respCommandHeader('EXISTS', 2);
-const DUMP = respCommandHeader('DUMP', 2);
 
 /** Counts keys of the set that exist now. */
 export async function countExistingKeys(
@@ -27,21 +26,17 @@ export async function countExistingKeys(
 ): Promise<{ readonly existing: number; readonly example: string | null }> {
   let existing = 0;
   let example: string | null = null;
-  const batches = await KeyCommandBatcher.create<null>(options, (reply, _note, key) => {
+  const onReply: KeyReplyHandler = (reply, key) => {
     if (answerOf(reply) !== 1) return;
     existing += 1;
     example ??= printableKeyName(key());
-  });
-  try {
-    await eachKeyToRestore(options, (chosen) => {
-      if (hasExpired(chosen, options.clock)) return undefined;
-      return batches.add({ key: chosen.key, database: chosen.database, head: EXISTS, note: null });
-    });
-    await batches.finish();
-    return { existing, example };
-  } finally {
-    await batches.close();
-  }
+  };
+  await checkingKeys(options, (check) =>
+    eachKeyToRestore(options, (chosen) =>
+      hasExpired(chosen, options.clock) ? undefined : check('EXISTS', chosen, onReply),
+    ),
+  );
+  return { existing, example };
 }
 
 export interface RestoredKeysComparison {
@@ -71,14 +66,6 @@ const LARGEST_SAMPLE_BYTES = 64 * 1024;
 export const COMPARE_FIRST_N_VALUES = 1000;
 const FIRST_VALUES_BYTES = 8 * 1024 * 1024;
 
-/** What a reply is compared with: an expiry, or a value. A key that never expires, as most do, needs no object: only its database. */
-type Expected =
-  | number
-  | ({ readonly database: number } & (
-      | (Pick<KeyToRestore, 'expiresAtMs' | 'fieldsExpireAtMs'> & { readonly askedMs: number })
-      | EncodedRdbValue
-    ));
-
 /** Checks for every key that it exists and expires at the same time, and for a sample that it has the same value. */
 export async function compareRestoredKeys(options: KeyRestoreContext): Promise<RestoredKeysComparison> {
   const { clock } = options;
@@ -99,50 +86,56 @@ export async function compareRestoredKeys(options: KeyRestoreContext): Promise<R
     example ??= printableKeyName(key);
   };
   const question = await chooseKeyExpiryQuery(options.redis, clock);
-  const head = respCommandHeader(question.command, 2);
-  const batches = await KeyCommandBatcher.create<Expected>(options, (reply, note, key) => {
-    const expected = typeof note === 'number' ? null : note;
-    const database = typeof note === 'number' ? note : note.database;
-    const answer = answerOf(reply);
-    if (expected !== null && 'value' in expected) {
+  const expiryCheck =
+    (
+      database: number,
+      expected: Pick<KeyToRestore, 'expiresAtMs' | 'fieldsExpireAtMs'>,
+      askedMs = 0,
+    ): KeyReplyHandler =>
+    (reply, key) => {
+      const answer = answerOf(reply);
+      if (answer === NO_KEY) {
+        if (hasExpiredAt(expected, clock.now() + CLOCKS_APART_MS)) return;
+        missing += 1;
+        differs('missing', key(), database);
+        missingExample ??= printableKeyName(key());
+        example ??= missingExample;
+      } else if (!question.isAt(Number(answer), expected.expiresAtMs, askedMs)) {
+        otherTtl += 1;
+        differs('otherTtl', key(), database);
+        example ??= printableKeyName(key());
+      }
+      compared += 1;
+    };
+  /** Most keys never expire, and share one function for each database. */
+  const lastingChecks: KeyReplyHandler[] = [];
+  const valueCheck =
+    (database: number, expected: EncodedRdbValue): KeyReplyHandler =>
+    (reply, key) => {
+      const answer = answerOf(reply);
       // A key that is gone is counted by the answer about its expiry.
       if (Buffer.isBuffer(answer)) countValue(key(), database, isSameValue(expected, answer, clock));
-      return;
-    }
-    const expiresAtMs = expected?.expiresAtMs ?? null;
-    if (answer === NO_KEY) {
-      if (expected !== null && hasExpiredAt(expected, clock.now() + CLOCKS_APART_MS)) return;
-      missing += 1;
-      differs('missing', key(), database);
-      missingExample ??= printableKeyName(key());
-      example ??= missingExample;
-    } else if (!question.isAt(Number(answer), expiresAtMs, expected?.askedMs ?? 0)) {
-      otherTtl += 1;
-      differs('otherTtl', key(), database);
-      example ??= printableKeyName(key());
-    }
-    compared += 1;
-  });
-  /** Only its content says whether a field of it is left. */
-  const compareLargeHash = async (chosen: KeyToRestore): Promise<void> => {
-    const { key, database, expiresAtMs } = chosen;
-    if ((await largeDigest(options, chosen, clock.now() + CLOCKS_APART_MS)) === EXPIRED_VALUE_DIGEST) return;
-    smallestLarge ??= chosen;
-    await batches.add({
-      key,
-      database,
-      head,
-      note: { database, expiresAtMs, fieldsExpireAtMs: Infinity, askedMs: clock.now() },
-    });
-  };
-  try {
-    await eachKeyToRestore(options, (chosen) => {
+    };
+  await checkingKeys(options, (check) => {
+    const checkExpiry = (chosen: KeyToRestore): Promise<void> | undefined => {
+      const { database, expiresAtMs, fieldsExpireAtMs } = chosen;
+      const onReply =
+        expiresAtMs === null && fieldsExpireAtMs === Infinity
+          ? (lastingChecks[database] ??= expiryCheck(database, { expiresAtMs, fieldsExpireAtMs }))
+          : expiryCheck(database, { expiresAtMs, fieldsExpireAtMs }, clock.now());
+      return check(question.command, chosen, onReply);
+    };
+    /** Only its content says whether a field of it is left. */
+    const compareLargeHash = async (chosen: KeyToRestore): Promise<void> => {
+      if ((await largeDigest(options, chosen, clock.now() + CLOCKS_APART_MS)) === EXPIRED_VALUE_DIGEST) return;
+      smallestLarge ??= chosen;
+      await checkExpiry(chosen);
+    };
+    return eachKeyToRestore(options, (chosen) => {
       if (hasExpired(chosen, clock)) return undefined;
-      const { key, database, type, rdbVersion, expiresAtMs, fieldsExpireAtMs, value } = chosen;
+      const { database, type, rdbVersion, value } = chosen;
       if (value === null && HASH_FIELD_TTL_RDB_TYPES.has(type)) return compareLargeHash(chosen);
-      const isLasting = expiresAtMs === null && fieldsExpireAtMs === Infinity;
-      const note = isLasting ? database : { database, expiresAtMs, fieldsExpireAtMs, askedMs: clock.now() };
-      const waiting = batches.add({ key, database, head, note });
+      const waiting = checkExpiry(chosen);
       seen += 1;
       if (value === null) {
         if (smallestLarge === undefined || sizeOf(chosen) < sizeOf(smallestLarge)) smallestLarge = chosen;
@@ -151,23 +144,19 @@ export async function compareRestoredKeys(options: KeyRestoreContext): Promise<R
       const isFirst = seen <= COMPARE_FIRST_N_VALUES && firstBytes + value.length <= FIRST_VALUES_BYTES;
       if (isFirst) firstBytes += value.length;
       else if (seen % COMPARE_EVERY_NTH_VALUE !== 1 || value.length > LARGEST_SAMPLE_BYTES) return waiting;
-      const also = batches.add({
-        key,
-        database,
-        head: DUMP,
-        replyBytes: value.length,
-        note: { database, type, rdbVersion, value: Buffer.from(value) },
-      });
+      const also = check(
+        'DUMP',
+        chosen,
+        valueCheck(database, { type, rdbVersion, value: Buffer.from(value) }),
+        value.length,
+      );
       return waiting && also ? Promise.all([waiting, also]).then(() => undefined) : (waiting ?? also);
     });
-    await batches.finish();
-    // DUMP of a large value blocks the server, so one is compared only if no other value was.
-    if (sampled === 0 && smallestLarge)
-      countValue(smallestLarge.key, smallestLarge.database, await isSameLargeValue(options, smallestLarge));
-    return { compared, missing, missingExample, otherTtl, sampled, otherValue, example, differences };
-  } finally {
-    await batches.close();
-  }
+  });
+  // DUMP of a large value blocks the server, so one is compared only if no other value was.
+  if (sampled === 0 && smallestLarge)
+    countValue(smallestLarge.key, smallestLarge.database, await isSameLargeValue(options, smallestLarge));
+  return { compared, missing, missingExample, otherTtl, sampled, otherValue, example, differences };
 }
 
 const sizeOf = ({ from, to }: KeyToRestore): number => to - from;
@@ -190,22 +179,21 @@ async function isSameLargeValue(options: KeyRestoreContext, chosen: KeyToRestore
   const asOfMs = clock.now() + CLOCKS_APART_MS;
   const expected = await largeDigest(options, chosen, asOfMs);
   if (expected === null) return null;
-  const owners = new SlotOwners(redis);
-  await owners.refresh();
-  const { digest } = await readLargeValueDigest(redis, { node: owners.of(key), database, key }, signal, asOfMs);
+  await using reader = await KeyReader.open(redis, signal);
+  const digest = await reader.readLarge(database, key, async (stored) => stored && digestOfLongDump(stored, asOfMs));
   return digest && digest.equals(expected);
 }
 
 function answerOf(reply: FlatRespReply): Exclude<FlatRespReply, RespErrorReply> {
   if (!(reply instanceof RespErrorReply)) return reply;
-  throw appError('bad_request', 'backup.redis-answered', { messageOf: shortRedisErrorMessage(reply) });
+  throw appError('bad_request', 'backup.redis-answered', { messageOf: refusalOf(reply).detail });
 }
 
 /**
  * Asks servers of any version when keys expire. PEXPIRETIME came with Redis 7. If a server may be older, PTTL and the server's clock give
  * the same answer, as exactly as one can know when the server looked.
  */
-export interface KeyExpiryQuery {
+interface KeyExpiryQuery {
   readonly command: 'PEXPIRETIME' | 'PTTL';
   /** True if the answer means this expiry (null: never). `askedMs`: by our clock, before the question was sent. */
   isAt(answer: number, expiresAtMs: number | null, askedMs: number): boolean;
@@ -217,7 +205,7 @@ const NEVER_EXPIRES = -1;
 /** A server's clock counts milliseconds. */
 const TICK_MS = 2;
 
-export async function chooseKeyExpiryQuery(redis: RedisAccess, clock: Clock): Promise<KeyExpiryQuery> {
+async function chooseKeyExpiryQuery(redis: RedisAccess, clock: Clock): Promise<KeyExpiryQuery> {
   const { nodes } = await readRedisWithRetry(redis);
   const primaries = Object.values(nodes).filter(({ role, presence }) => role === 'primary' && presence === 'live');
   const isRedis7 = primaries.every(({ version }) => Number.parseInt(version, 10) >= 7);

@@ -122,11 +122,11 @@ export async function eachKeyToRestore(
 
 function whyUnfit(
   entry: RdbEntry | LargeRdbEntry,
-  { pieceBytes, databases }: RestoreTargetLimits,
+  { valueBytes, databases }: RestoreTargetLimits,
 ): UnrestorableReason | null {
   if (entry.database >= databases) return 'database';
   const bytes = 'value' in entry ? entry.value.length : entry.to - entry.from;
-  return bytes + DUMP_PAYLOAD_OVERHEAD_BYTES > pieceBytes ? 'large' : null;
+  return bytes + DUMP_PAYLOAD_OVERHEAD_BYTES > valueBytes ? 'large' : null;
 }
 
 /** Chosen keys that the target cannot take. */

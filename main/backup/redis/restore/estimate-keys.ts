@@ -1,10 +1,10 @@
-// Foresees what a restore will meet: how many of its keys exist already, by family. Only reads, over the connections that pass the guard.
+// Foresees what a restore will meet: how many of its keys exist already, by family. Only reads.
 // If there are very many keys it asks for every n-th only, so that a look stays quick, but it counts all keys of the set.
 
 import { limits } from '../../../../shared/limits.ts';
-import { type KeyToRestore, eachKeyToRestore, type KeyRestoreContext } from './each-key.ts';
-import { readInDatabase, getOrCreateKeyFamily, hasExpired, sortFamiliesByKeyCount } from './keys.ts';
-import { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
+import { KeyReader } from '../../../servers/redis/bulk/key-reader.ts';
+import { eachKeyToRestore, type KeyRestoreContext } from './each-key.ts';
+import { getOrCreateKeyFamily, hasExpired, sortFamiliesByKeyCount } from './keys.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { isRedisError } from '../../../servers/redis/errors.ts';
 
@@ -28,10 +28,9 @@ export async function estimateKeyConflicts(
   options: KeyRestoreContext,
   everyNth: number,
 ): Promise<readonly KeyConflictEstimate[]> {
-  const owners = new SlotOwners(options.redis);
-  await owners.refresh();
+  await using reader = await KeyReader.open(options.redis, options.signal);
   const families = new Map<string, Writable<KeyConflictEstimate>>();
-  const batches = new Map<string, Batch>();
+  const batches = new Map<number, Batch>();
   let seen = 0;
   await eachKeyToRestore(options, (chosen) => {
     const family = getOrCreateKeyFamily(families, chosen.key, MAX_FAMILIES, newFamily);
@@ -42,43 +41,29 @@ export async function estimateKeyConflicts(
     }
     seen += 1;
     if (seen % everyNth !== 0 && everyNth > 1) return undefined;
-    const batch = batchOf(batches, owners.of(chosen.key), chosen);
-    batch.keys.push([Buffer.from(chosen.key), family]);
-    if (batch.keys.length < limits.estimateBatchKeys) return undefined;
-    batches.delete(batch.name);
-    return ask(options, batch);
+    const batch = batches.get(chosen.database) ?? [];
+    batches.set(chosen.database, batch);
+    if (batch.push([Buffer.from(chosen.key), family]) < limits.estimateBatchKeys) return undefined;
+    return countExisting(reader, chosen.database, batch.splice(0));
   });
-  for (const batch of batches.values()) await ask(options, batch);
+  for (const [database, batch] of batches) await countExisting(reader, database, batch);
   return sortFamiliesByKeyCount([...families.values()]);
 }
 
 type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
-interface Batch {
-  readonly name: string;
-  readonly node: string;
-  readonly database: number;
-  readonly keys: (readonly [Buffer, Writable<KeyConflictEstimate>])[];
-}
+type Batch = (readonly [Buffer, Writable<KeyConflictEstimate>])[];
 
-function batchOf(batches: Map<string, Batch>, node: string, { database }: KeyToRestore): Batch {
-  const name = `${node}/${database}`;
-  const batch = batches.get(name) ?? { name, node, database, keys: [] };
-  batches.set(name, batch);
-  return batch;
-}
-
-/** If a slot moved meanwhile the answer is an error. Its keys count as not asked. */
-async function ask({ redis, signal }: KeyRestoreContext, { node, database, keys }: Batch): Promise<void> {
-  signal.throwIfAborted();
-  const commands = keys.map(([key]) => ['EXISTS', key]);
-  const replies = await readInDatabase(redis, node, database, commands);
-  for (const [index, [, family]] of keys.entries()) {
-    const reply = replies[index];
-    if (isRedisError(reply, 'NOPERM')) throw appError('denied', 'backup.user-connection-may-not-ask');
-    if (typeof reply !== 'number') continue;
-    family.asked += 1;
-    family.existing += reply;
+/** The keys of a database that the target lacks count as not asked. */
+async function countExisting(reader: KeyReader, database: number, batch: Batch): Promise<void> {
+  const keys = batch.map(([key]) => key);
+  const exist = await reader.exist(database, keys).catch((error: unknown) => {
+    if (isRedisError(error, 'no-database', 'cluster-mode')) return [];
+    throw isRedisError(error, 'NOPERM') ? appError('denied', 'backup.user-connection-may-not-ask') : error;
+  });
+  for (const [index, exists] of exist.entries()) {
+    batch[index]![1].asked += 1;
+    batch[index]![1].existing += Number(exists);
   }
 }
 

@@ -1,8 +1,8 @@
-// What several files need to know about keys: their names and families for people, whether they have expired, and how a node is asked.
+// What several files need to know about keys: their families for people, and whether they have expired.
 
 import type { Clock } from '../../../../shared/clock.ts';
-import type { RedisAccess, RedisBufferReply, RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { printableBytes } from '../../../servers/redis/keys/key-name.ts';
+import type { StoredKey } from '../../../servers/redis/bulk/node-reader.ts';
 
 interface Expiring {
   readonly expiresAtMs: number | null;
@@ -18,12 +18,17 @@ export function hasExpired(key: Expiring, clock: Clock): boolean {
   return (key.expiresAtMs !== null || (key.fieldsExpireAtMs ?? Infinity) < Infinity) && hasExpiredAt(key, clock.now());
 }
 
+/** Some clients write the largest 64-bit time for "never". A number cannot hold such times exactly, so they all count as the same. */
+export function isSameExpiry(
+  { expiresAtMs: found, expirySlackMs }: Omit<StoredKey, 'dump'>,
+  expiresAtMs: number | null,
+): boolean {
+  if (found === null || expiresAtMs === null) return found === expiresAtMs;
+  return Math.min(found, expiresAtMs) > Number.MAX_SAFE_INTEGER || Math.abs(found - expiresAtMs) <= expirySlackMs;
+}
+
 /** A server's clock may be this far ahead of ours. A comparison does not look for what expires within that time. */
 export const CLOCKS_APART_MS = 60_000;
-
-const SHOWN_NAME_BYTES = 200;
-
-export const printableKeyName = (key: Buffer): string => `"${printableBytes(key, SHOWN_NAME_BYTES)}"`;
 
 /** 53 bits of two multiplicative hashes. */
 export function redisKeyFingerprint({ database, key }: { readonly database: number; readonly key: Buffer }): number {
@@ -58,23 +63,4 @@ export function sortFamiliesByKeyCount<Family extends { readonly keys: number; r
   families: readonly Family[],
 ): readonly Family[] {
   return families.toSorted((a, b) => b.keys - a.keys || (a.family < b.family ? -1 : 1));
-}
-
-/** What a node answers to reads in one of its databases. If it refuses SELECT, that error is every answer. */
-export async function readInDatabase(
-  redis: RedisAccess,
-  node: string,
-  database: number,
-  commands: readonly RedisCommand[],
-  timeoutMs = 60_000,
-): Promise<readonly (RedisBufferReply | Error | undefined)[]> {
-  if (database === 0) return redis.pipeline(node, commands, { timeoutMs });
-  const selected = [['SELECT', String(database)], ...commands, ['SELECT', '0']];
-  const [selection, ...replies] = await redis.pipeline(node, selected, { timeoutMs });
-  return selection instanceof Error ? commands.map(() => selection) : replies.slice(0, -1);
-}
-
-/** Redis's message without the command, which some errors repeat. */
-export function shortRedisErrorMessage({ message }: { readonly message: string }): string {
-  return message.split(', with args')[0]!.slice(0, 200);
 }

@@ -1,5 +1,4 @@
-// Whether a target has the memory for keys, so that Redis evicts none of its own for them. A restore estimates that for a whole set before it
-// begins, and a revert for each batch.
+// Estimates before a restore whether the target has the memory for a whole set. The writer keeps room while the keys are sent.
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { countSlots, type SlotRange } from '../../../../shared/slots.ts';
@@ -10,9 +9,8 @@ import type { Manifest, RedisShardManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { readBackupFile } from '../../set/read-file.ts';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from '../rdb/rdb-reader.ts';
-import type { RedisValue } from '../values/redis-value.ts';
-import { readInDatabase } from './keys.ts';
-import { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
+import { KeyReader } from '../../../servers/redis/bulk/key-reader.ts';
+import { isRedisError, nullIfCommandRefused } from '../../../servers/redis/errors.ts';
 
 export interface RestoreMemoryEstimate {
   readonly node: string;
@@ -26,23 +24,23 @@ export interface RestoreMemoryEstimate {
 /** Memory per byte in the RDB, for sets that do not record the memory. */
 const MEMORY_PER_BYTE = 2.5;
 const ASKED_PER_SHARD = 500;
-const ASK_TIMEOUT_MS = 10_000;
 
 export interface RestoreMemoryOptions {
   readonly redis: RedisAccess;
+  readonly signal: AbortSignal;
   readonly manifest: Manifest;
   /** Null if the set is not on this machine; then all of it counts as new. */
   readonly set: OpenedBackup | null;
   isChosen(entry: RdbEntry | LargeRdbEntry): boolean;
 }
 
-/** Empty if the node does not tell. */
+/** Empty if the server withholds INFO. */
 async function readInfo(
   redis: RedisAccess,
   node: string,
   ...section: readonly string[]
 ): Promise<ReturnType<typeof parseInfo>> {
-  return parseInfo(String(await redis.command(node, ['INFO', ...section]).catch(() => '')));
+  return parseInfo(String(await redis.command(node, ['INFO', ...section]).catch(nullIfCommandRefused)));
 }
 
 /** Returns the count of each primary that tells it. */
@@ -52,65 +50,6 @@ export async function evictedKeysByNode(redis: RedisAccess): Promise<Readonly<Re
     return evicted === null ? [] : [[id, evicted] as const];
   });
   return Object.fromEntries((await Promise.all(counts)).flat());
-}
-
-/** This share of `maxmemory` is left to the clients that write meanwhile. */
-const RESERVED_SHARE = 0.05;
-
-/** Hands out the memory that the primaries had left when it was read. */
-export class MemoryGuard {
-  readonly #owners: SlotOwners;
-  /** Only of the nodes that have a limit. */
-  readonly #freeBytes = new Map<string, number>();
-
-  private constructor(owners: SlotOwners) {
-    this.#owners = owners;
-  }
-
-  /** Throws if a node does not answer, because nobody knows its limit then. */
-  static async read(redis: RedisAccess, owners: SlotOwners): Promise<MemoryGuard> {
-    const guard = new MemoryGuard(owners);
-    const reads = owners.nodes.map(async (node) => {
-      const info = parseInfo(String(await redis.command(node, ['INFO', 'memory'])));
-      const [limit, used, uncounted] = ['maxmemory', 'used_memory', 'mem_not_counted_for_evict'].map(
-        (name) => numericInfoField(info, name) ?? 0,
-      ) as [number, number, number];
-      if (limit > 0) guard.#freeBytes.set(node, limit * (1 - RESERVED_SHARE) - used + uncounted);
-    });
-    await Promise.all(reads);
-    return guard;
-  }
-
-  /** Of all primaries together, if keys spread evenly over them. Infinity without a limit. */
-  get freeBytes(): number {
-    return Math.max(0, Math.min(...this.#freeBytes.values())) * this.#owners.nodes.length;
-  }
-
-  get hasLimit(): boolean {
-    return this.#freeBytes.size > 0;
-  }
-
-  /** Returns whether the key may get that value, and counts it. A value that is no larger than the present one always may. */
-  admit({
-    key,
-    from,
-    to,
-  }: {
-    readonly key: Buffer;
-    readonly from: RedisValue | null;
-    readonly to: RedisValue | null;
-  }): boolean {
-    if (to === null) return true;
-    const node = this.#owners.of(key);
-    const freeBytes = this.#freeBytes.get(node);
-    const grownBytes = freeBytes === undefined ? 0 : to.memoryBytes - (from ? from.memoryBytes : -key.length);
-    if (grownBytes <= 0) return true;
-    // The command lies in the server's buffers meanwhile.
-    const needBytes = grownBytes + Math.min(2 * to.dump.length, grownBytes);
-    if (needBytes > freeBytes!) return false;
-    this.#freeBytes.set(node, freeBytes! - needBytes);
-    return true;
-  }
 }
 
 /**
@@ -166,7 +105,11 @@ function sharedPart(from: readonly SlotRange[], to: readonly SlotRange[]): numbe
 }
 
 /** The part of a shard's keys that is chosen and new. A key that is replaced or stays takes no more memory. */
-async function newShare({ redis, isChosen }: RestoreMemoryOptions, set: OpenedBackup, file: string): Promise<number> {
+async function newShare(
+  { redis, signal, isChosen }: RestoreMemoryOptions,
+  set: OpenedBackup,
+  file: string,
+): Promise<number> {
   const keys: Pick<RdbEntry, 'key' | 'database'>[] = [];
   let seen = 0;
   const reader = new RdbReader({
@@ -181,20 +124,24 @@ async function newShare({ redis, isChosen }: RestoreMemoryOptions, set: OpenedBa
     if (seen === ASKED_PER_SHARD) break;
   }
   if (seen === 0) return 0;
-  return (keys.length - (await countThere(redis, keys))) / seen;
+  await using live = await KeyReader.open(redis, signal);
+  return (keys.length - (await countThere(live, keys))) / seen;
 }
 
-async function countThere(redis: RedisAccess, keys: readonly Pick<RdbEntry, 'key' | 'database'>[]): Promise<number> {
-  const owners = new SlotOwners(redis);
-  await owners.refresh();
-  const homes = Map.groupBy(keys, ({ key, database }) => `${owners.find(key) ?? ''} ${database}`);
+async function countThere(reader: KeyReader, keys: readonly Pick<RdbEntry, 'key' | 'database'>[]): Promise<number> {
   let there = 0;
-  for (const [home, mine] of homes) {
-    const [node, database] = home.split(' ');
-    if (!node) continue;
-    const commands = mine.map(({ key }) => ['EXISTS', key]);
-    const replies = await readInDatabase(redis, node, Number(database), commands, ASK_TIMEOUT_MS);
-    there += replies.filter((reply) => reply === 1).length;
+  for (const [database, own] of Map.groupBy(keys, (each) => each.database)) {
+    const exist = await reader
+      .exist(
+        database,
+        own.map(({ key }) => key),
+      )
+      .catch((error: unknown) => {
+        // Another check says that the target lacks the database, or that the user may not read. Such keys count as new.
+        if (isRedisError(error, 'no-database', 'cluster-mode', 'NOPERM')) return [];
+        throw error;
+      });
+    there += exist.filter(Boolean).length;
   }
   return there;
 }

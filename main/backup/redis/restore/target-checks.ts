@@ -10,7 +10,7 @@ import type { RedisAccess, RedisReading } from '../../../servers/redis/redis-acc
 import type { RedisShardManifest } from '../../set/manifest.ts';
 import { canDowngradeRdbType, canServerReadRdbType } from '../../../servers/redis/rdb/older-form.ts';
 import { RDB_MODULE_TYPE } from '../../../servers/redis/rdb/rdb-grammar.ts';
-import type { TargetRdbFormat } from './target.ts';
+import type { TargetRdbFormat } from '../../../servers/redis/bulk/write-limits.ts';
 
 /** A profile of a replica alone was not made to write to its primary, which may be of another environment. */
 export function whyNotOwnPrimary({ nodes }: RedisReading, seeds: readonly string[]): AppError | null {

@@ -4,15 +4,13 @@
 import type { DataMark } from '../../../../shared/model/apps/inventory.ts';
 import { slotOfKey } from '../../../../shared/slots.ts';
 import { holdsEntries, keyGroupFinder } from '../../../inventory/key-groups.ts';
-import type { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
-import type { RedisCommand } from '../../../servers/redis/redis-access.ts';
-import { isNonClusterNodeId } from '../../../../shared/model/redis.ts';
+import type { KeyPlace, KeyToWrite } from '../../../servers/redis/bulk/command-batch.ts';
+import type { KeyWrites } from '../../../servers/redis/bulk/key-writes.ts';
+import { countRemoved, type OnWritten } from '../../../servers/redis/bulk/refused-keys.ts';
 import type { EncodedRdbValue } from '../../../servers/redis/rdb/older-form.ts';
-import { buildRestorePayload, formatExpiryArgument } from '../../../servers/redis/rdb/restore-payload.ts';
 import { redisKindOfRdbType } from '../values/redis-value.ts';
-import type { KeyRestoreContext, KeyToRestore } from './each-key.ts';
-import { readInDatabase } from './keys.ts';
-import { eachKeyNotInBackup, unlinkKeys } from './newer-keys.ts';
+import type { KeyRestoreContext } from './each-key.ts';
+import { eachKeyNotInBackup } from './newer-keys.ts';
 
 export interface WholeQueues {
   readonly queues: readonly DataMark[];
@@ -21,11 +19,10 @@ export interface WholeQueues {
   readonly removesNewer: boolean;
 }
 
-interface HeldKey {
-  readonly database: number;
-  readonly key: Buffer;
-  /** Absent for a newer key, which is deleted. */
-  readonly old?: { readonly chosen: KeyToRestore; readonly written: EncodedRdbValue };
+interface HeldKey extends KeyToWrite {
+  /** Null for a newer key, which is deleted. */
+  readonly value: EncodedRdbValue | null;
+  readonly onResult: OnWritten;
 }
 
 /** Redis serves nobody else during a transaction, which takes some tens of milliseconds at this size. */
@@ -38,31 +35,29 @@ export class HeldQueues {
   removed = 0;
   readonly #options: KeyRestoreContext;
   readonly #whole: WholeQueues;
+  readonly #writes: KeyWrites;
   readonly #queueOf: (database: number, key: Buffer) => DataMark | undefined;
   readonly #held: HeldKey[] = [];
   /** Each kind has its own allowance. */
   readonly #bytes = { entries: 0, values: 0, newer: 0 };
 
-  constructor(options: KeyRestoreContext, whole: WholeQueues) {
+  constructor(options: KeyRestoreContext, whole: WholeQueues, writes: KeyWrites) {
+    this.#writes = writes;
     this.#options = options;
     this.#whole = whole;
     this.#queueOf = keyGroupFinder(whole.queues);
   }
 
-  replaces({ database, key }: Pick<KeyToRestore, 'database' | 'key'>): boolean {
+  replaces({ database, key }: KeyPlace): boolean {
     return this.#whole.replaces && this.#queueOf(database, key) !== undefined;
   }
 
   /** Returns false if the caller has to send it. */
-  hold(chosen: KeyToRestore, written: EncodedRdbValue): boolean {
-    if (!this.#queueOf(chosen.database, chosen.key)) return false;
-    if (!this.#hasRoom(mayHoldJobs(chosen.type) ? 'entries' : 'values', written.value.length)) return false;
-    const [key, value] = [Buffer.from(chosen.key), Buffer.from(written.value)];
-    this.#held.push({
-      database: chosen.database,
-      key,
-      old: { chosen: { ...chosen, key }, written: { ...written, value } },
-    });
+  hold(place: KeyToWrite, encoded: EncodedRdbValue, onResult: OnWritten): boolean {
+    if (!this.#queueOf(place.database, place.key)) return false;
+    if (!this.#hasRoom(mayHoldJobs(encoded.type) ? 'entries' : 'values', encoded.value.length)) return false;
+    const value = { ...encoded, value: Buffer.from(encoded.value) };
+    this.#held.push({ ...place, key: Buffer.from(place.key), value, onResult });
     return true;
   }
 
@@ -70,62 +65,30 @@ export class HeldQueues {
     return (this.#bytes[kind] += bytes + BYTES_PER_KEY) <= MAX_HELD_BYTES;
   }
 
-  /** Returns the number of restored keys. Those that a transaction did not write go to `resend`, which knows every reply of a server. */
-  async write(
-    owners: SlotOwners,
-    resend: (chosen: KeyToRestore, written: EncodedRdbValue) => Promise<void> | undefined,
-    untilSent: () => Promise<void>,
-  ): Promise<number> {
-    const { redis, signal } = this.#options;
+  async write(): Promise<void> {
     if (this.#whole.removesNewer) await this.#holdNewer();
-    const placeOf = ({ database, key }: HeldKey): string =>
-      `${database} ${isNonClusterNodeId(owners.of(key)) ? 0 : slotOfKey(key)}`;
+    const { isCluster } = this.#writes.reader.owners;
+    const placeOf = ({ database, key }: HeldKey): string => `${database} ${isCluster ? slotOfKey(key) : 0}`;
     const hasJobs = (keys: readonly HeldKey[]): number =>
-      Number(keys.some(({ old }) => old && mayHoldJobs(old.chosen.type)));
-    const places = [...Map.groupBy(this.#held, placeOf).values()].toSorted((a, b) => hasJobs(a) - hasJobs(b));
-    let restored = 0;
-    for (const keys of places) {
-      signal.throwIfAborted();
-      const [{ database, key }] = keys as [HeldKey];
-      if (keys.length === 1 && keys[0]!.old && !hasJobs(keys)) {
-        await resend(keys[0]!.old.chosen, keys[0]!.old.written);
-        continue;
-      }
-      await untilSent();
-      const commands = [['MULTI'], ...keys.map((each) => this.#commandOf(each)), ['EXEC']];
-      const sent = await readInDatabase(redis, owners.of(key), database, commands);
-      // A user who may not run MULTI has run the commands one by one.
-      const replies = sent[0] instanceof Error ? sent.slice(1, -1) : sent.at(-1);
-      for (const [index, each] of keys.entries()) {
-        const reply = Array.isArray(replies) ? replies[index] : undefined;
-        const isDone = reply !== undefined && !(reply instanceof Error);
-        if (!each.old && !isDone) await unlinkKeys(redis, owners.of(key), database, [each.key]);
-        if (!each.old) this.removed += 1;
-        else if (isDone) restored += 1;
-        else await resend(each.old.chosen, each.old.written);
-      }
+      Number(keys.some(({ value }) => value && mayHoldJobs(value.type)));
+    for (const keys of [...Map.groupBy(this.#held, placeOf).values()].toSorted((a, b) => hasJobs(a) - hasJobs(b))) {
+      this.#options.signal.throwIfAborted();
+      const [only] = keys as [HeldKey];
+      if (keys.length === 1 && only.value && !hasJobs(keys))
+        await this.#writes.restore(only, only.value, only.onResult);
+      else await this.#writes.together(keys.toSorted((a, b) => hasJobs([a]) - hasJobs([b])));
     }
-    await untilSent();
-    return restored;
-  }
-
-  #commandOf({ key, old }: HeldKey): RedisCommand {
-    if (old === undefined) return ['UNLINK', key];
-    const { type, value, rdbVersion } = old.written;
-    const expiry = formatExpiryArgument(old.chosen.expiresAtMs ?? 0);
-    const replace = this.#whole.replaces ? ['REPLACE'] : [];
-    return ['RESTORE', key, expiry, buildRestorePayload(type, value, rdbVersion), ...replace, 'ABSTTL'];
   }
 
   async #holdNewer(): Promise<void> {
     const filter = (key: Buffer, database: number): boolean => this.#queueOf(database, key) !== undefined;
-    await eachKeyNotInBackup({ ...this.#options, filter }, async (node, database, keys) => {
-      const { held = [], now = [] } = Object.groupBy(keys, ({ length }) =>
-        this.#hasRoom('newer', length) ? 'held' : 'now',
-      );
-      this.#held.push(...held.map((key) => ({ database, key: Buffer.from(key) })));
-      if (now.length > 0) await unlinkKeys(this.#options.redis, node, database, now);
-      this.removed += now.length;
+    const onResult = countRemoved((keys) => (this.removed += keys));
+    await eachKeyNotInBackup({ ...this.#options, filter }, async (database, keys) => {
+      for (const key of keys) {
+        const place = { database, key: Buffer.from(key), expiresAtMs: null, replaces: true };
+        if (this.#hasRoom('newer', key.length)) this.#held.push({ ...place, value: null, onResult });
+        else await this.#writes.remove(place, onResult);
+      }
     });
   }
 }

@@ -67,7 +67,7 @@ export async function copyKeysBySlot(
   let uncopied = new Map<Buffer, number>();
   const copierOf: CopyKeysBySlotOptions['copierOf'] = (nodeId, isAsking) => {
     const copier = options.copierOf(nodeId, isAsking);
-    copier.connection.select(database);
+    copier.reader.select(database);
     return copier;
   };
   for (let untilMs = clock.now() + PATIENCE_MS; unlisted.size + uncopied.size > 0;) {
@@ -100,9 +100,9 @@ async function listKeys(
     for (const role of ['owners', 'importers'] as const) {
       const asked = some.flatMap((slot) => holdersOf(slot)[role].map((node) => ({ node, slot })));
       for (const [node, own] of Map.groupBy(asked, (each) => each.node)) {
-        const { connection } = copierOf(node, false);
-        const replies = await connection.ask(own.map(({ slot }) => ['CLUSTER', command, String(slot), ...more]));
-        yield* own.map(({ slot }, index) => [slot, connection.accepted(replies[index])] as const);
+        const { reader } = copierOf(node, false);
+        const replies = await reader.send(own.map(({ slot }) => ['CLUSTER', command, String(slot), ...more]));
+        yield* own.map(({ slot }, index) => [slot, reader.accepted(replies[index])] as const);
       }
     }
   }

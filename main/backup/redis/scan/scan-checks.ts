@@ -4,7 +4,7 @@ import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { isRedisError, toRedisError } from '../../../servers/redis/errors.ts';
 import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
-import { rdbFormatFromInfo } from '../restore/target.ts';
+import { rdbFormatFromInfo } from '../../../servers/redis/bulk/write-limits.ts';
 
 /** Redis 7.2 brought this version of the RDB, and CLIENT NO-TOUCH. */
 const NO_TOUCH_RDB_VERSION = 11;

@@ -1,12 +1,9 @@
 // Copies one shard by SCAN and DUMP, for servers that refuse PSYNC. Every key that exists from start to end is in the copy once, as it was
 // when it was read. Keys that come or go meanwhile may be in it or not.
 
-import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import { hasSlot, slotOfKey, type SlotRange } from '../../../../shared/slots.ts';
-import { appError } from '../../../kit/app-error.ts';
-import { PackedKeyNames } from '../../../servers/redis/keys/key-names.ts';
 import {
   hasKeyspaceSection,
   keyspaceCountsByDatabase,
@@ -16,13 +13,13 @@ import {
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { BackupFileWriter } from '../../set/file-writer.ts';
 import type { ShardDumpResult, DumpShardOptions } from '../copy/dump-shard.ts';
-import { rdbFormatFromInfo } from '../restore/target.ts';
+import { rdbFormatFromInfo } from '../../../servers/redis/bulk/write-limits.ts';
 import { readRedisWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
 import { copyKeysBySlot, readSlotHolders, expandSlotRanges, slotsMovedError } from './follow-slots.ts';
 import { KeyCopier } from './key-copier.ts';
 import { RdbWriter } from './rdb-writer.ts';
-import { ScanDeduplicator } from './recent-keys.ts';
-import { bulkStringBytes, ScanConnection, type ScanConnectionOptions } from './scan-connection.ts';
+import { countMigrations } from '../../../servers/redis/bulk/key-walk.ts';
+import { bulkStringBytes, NodeReader, type NodeReaderOptions } from '../../../servers/redis/bulk/node-reader.ts';
 import { databasesInUse } from '../../../servers/redis/keys/databases.ts';
 import { describeSearchIndexes, readCompactionRules } from '../definitions/on-server.ts';
 import { isError } from '../../../../shared/errors/kinds.ts';
@@ -30,7 +27,7 @@ import { isError } from '../../../../shared/errors/kinds.ts';
 /** Hands keys to `copy`, each while the node owns or imports its slot. */
 export type KeyListing = (copy: (database: number, keys: readonly Buffer[]) => Promise<void>) => Promise<void>;
 
-export interface ScanShardOptions extends DumpShardOptions, Pick<ScanConnectionOptions, 'clock'> {
+export interface ScanShardOptions extends DumpShardOptions, Pick<NodeReaderOptions, 'clock'> {
   /** Every key of the copy expires this much earlier than on the server. */
   readonly earlierMs?: number;
   readonly redis: RedisAccess;
@@ -44,7 +41,6 @@ export interface ScanShardOptions extends DumpShardOptions, Pick<ScanConnectionO
   readonly only?: KeyListing;
 }
 
-const PAGE_KEYS = '1000';
 const LAYOUT_CHECK_MS = 5000;
 /** Of Redis 6.2, for a server that tells no version. */
 const OLDEST_RDB_VERSION = 9;
@@ -55,9 +51,9 @@ export async function scanShard(options: ScanShardOptions): Promise<ShardDumpRes
   const close = (): void => void lifetime.dispose();
   signal.addEventListener('abort', close, { once: true });
   try {
-    const common = { isCluster: options.isCluster ?? ranges !== null, lifetime, clock, signal };
-    const connection = new ScanConnection({ ...common, socket });
-    const said = String(bulkStringBytes(connection.accepted((await connection.ask([['INFO']]))[0])));
+    const common = { readsReplica: options.isCluster ?? ranges !== null, lifetime, clock, signal };
+    const connection = new NodeReader({ ...common, socket });
+    const said = String(bulkStringBytes(connection.accepted((await connection.send([['INFO']]))[0])));
     const info = parseInfo(said);
     const inUse = hasKeyspaceSection(said)
       ? keyspaceCountsByDatabase(info)
@@ -65,7 +61,7 @@ export async function scanShard(options: ScanShardOptions): Promise<ShardDumpRes
     const databases = inUse.map(({ database }) => database);
     options.onSize?.(null);
     const libraries = only ? 0 : numericInfoField(info, 'number_of_libraries');
-    const functions = libraries === 0 ? null : bulkStringBytes((await connection.ask([['FUNCTION', 'DUMP']]))[0]);
+    const functions = libraries === 0 ? null : bulkStringBytes((await connection.send([['FUNCTION', 'DUMP']]))[0]);
     const primary = options.nodes[0]!;
     const definitions =
       !only && /^module:name=(?:search|timeseries),/m.test(said)
@@ -101,11 +97,10 @@ export async function scanShard(options: ScanShardOptions): Promise<ShardDumpRes
       return await writeRdb((writer) => {
         const copier = new KeyCopier(
           options,
-          new ScanConnection({ ...common, socket, isAsking: common.isCluster }),
+          new NodeReader({ ...common, socket, isAsking: common.readsReplica }),
           writer,
         );
         return only(async (database, keys) => {
-          copier.connection.select(database);
           if ((await copier.copy(database, keys)).size > 0) throw slotsMovedError();
         });
       });
@@ -126,7 +121,7 @@ export async function scanShard(options: ScanShardOptions): Promise<ShardDumpRes
             name,
             new KeyCopier(
               options,
-              new ScanConnection({ ...common, socket: redis.socketOptions(nodeId), isAsking }),
+              new NodeReader({ ...common, socket: redis.socketOptions(nodeId), isAsking }),
               writer,
             ),
           );
@@ -159,38 +154,23 @@ async function haveMoved({ redis, ranges, nodes }: ScanShardOptions): Promise<bo
 
 /** Throws `conflict` as soon as one of the shard's slots moves. */
 async function scanNode(copier: KeyCopier, databases: readonly number[], options: ScanShardOptions): Promise<void> {
-  const { ranges, socket, clock } = options;
-  const { connection } = copier;
-  const migrations = await migrationsOf(options);
+  const { redis, ranges, nodes, clock } = options;
+  // A primary that does not answer moves no slots, and the scan may read from its replica.
+  const readMigrations = async () => (ranges === null ? '' : countMigrations(redis, nodes[0]!).catch(() => ''));
+  // A node may keep keys of slots that it has lost. No client sees them.
+  const isOwn = (key: Buffer): boolean => ranges === null || hasSlot(ranges, slotOfKey(key));
+  const migrations = await readMigrations();
   let checkAtMs = 0;
   for (const database of databases) {
-    connection.select(database);
-    const recent = new ScanDeduplicator();
-    let cursor = '0';
-    do {
+    copier.reader.select(database);
+    for await (const { keys } of copier.reader.pages(isOwn)) {
       if (clock.now() >= checkAtMs) {
         // A node that is slow to answer does not end the scan: the check at the end decides.
         if (await haveMoved(options).catch(() => false)) throw slotsMovedError();
         checkAtMs = clock.now() + LAYOUT_CHECK_MS;
       }
-      const [reply, size] = await connection.ask([['SCAN', cursor, 'COUNT', PAGE_KEYS], ['DBSIZE']]);
-      const page = connection.accepted(reply);
-      if (!(page instanceof PackedKeyNames) || page.length === 0)
-        throw appError('unsupported', 'redis.server-answers-another-way-than');
-      if (!recent.covers(Number(connection.accepted(size))))
-        throw appError('conflict', 'backup.scan-database-emptied', { where: formatAddress(socket), database });
-      cursor = page.at(0).toString();
-      const names = Array.from({ length: page.length - 1 }, (_, index) => page.at(index + 1));
-      // A node may keep keys of slots that it has lost. No client sees them.
-      const own = names.filter((key) => (ranges === null || hasSlot(ranges, slotOfKey(key))) && recent.add(key));
-      if ((await copier.copy(database, own)).size > 0) throw slotsMovedError();
-    } while (cursor !== '0');
+      if ((await copier.copy(database, keys)).size > 0) throw slotsMovedError();
+    }
   }
-  if ((await haveMoved(options)) || (await migrationsOf(options)) !== migrations) throw slotsMovedError();
-}
-
-/** A slot that left and came back between two checks shows only in this count. Empty where the shard does not tell it. */
-async function migrationsOf({ redis, ranges, nodes: [primary] }: ScanShardOptions): Promise<string> {
-  const stats = ranges === null ? '' : await redis.command(primary!, ['INFO', 'commandstats']).catch(() => '');
-  return String(String(stats).match(/^cmdstat_(?:migrate|cluster\|syncslots):calls=\d+/gm) ?? '');
+  if ((await haveMoved(options)) || (await readMigrations()) !== migrations) throw slotsMovedError();
 }

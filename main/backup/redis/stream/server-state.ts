@@ -2,7 +2,7 @@
 
 import type { ReplStreamBreakReason, ReplicationPosition } from '../../../../shared/model/redis-coverage.ts';
 import { LazyRedisInfo, totalKeyspaceCounts, numericInfoField } from '../../../servers/redis/reading/parse-info.ts';
-import { rdbFormatFromInfo } from '../restore/target.ts';
+import { rdbFormatFromInfo } from '../../../servers/redis/bulk/write-limits.ts';
 
 export interface ReplicationSourceState extends ReplicationPosition {
   readonly isPrimary: boolean;

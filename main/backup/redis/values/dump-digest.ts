@@ -3,8 +3,7 @@
 
 import type { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
-import { type StreamedBulkReply, withStreamedBulkReply } from '../../../servers/redis/wire/stream-reply.ts';
+import type { StreamedBulkReply } from '../../../servers/redis/wire/stream-reply.ts';
 import type { EncodedRdbValue } from '../../../servers/redis/rdb/older-form.ts';
 import { streamedValueDigest, redisValueDigest, type RdbValueEncoding } from '../rdb/value-digest.ts';
 import { DUMP_PAYLOAD_FOOTER_BYTES, isOpaqueRdbType, RedisValue } from './redis-value.ts';
@@ -12,7 +11,7 @@ import { DUMP_PAYLOAD_FOOTER_BYTES, isOpaqueRdbType, RedisValue } from './redis-
 /** A value with a larger element gets no digest, which keeps memory bounded. */
 const MAX_ELEMENT_BYTES = 64 * 1024 * 1024;
 /** A DUMP tells its version only at its end. Redis and Valkey both have a type 22, which only Valkey still writes. */
-const versionOfDumpedType = (type: number): number => (type === 22 ? 80 : 15);
+export const versionOfDumpedType = (type: number): number => (type === 22 ? 80 : 15);
 
 /** Null for a value whose content cannot be read by itself, such as a module's. */
 export function digestOfValue(
@@ -26,24 +25,6 @@ export function digestOfValue(
 /** Null for what a module wrote, for a hash whose field names stand elsewhere, and for a value with an element that is too large to hold. */
 export async function digestOfLargeValue(form: RdbValueEncoding, value: AsyncIterable<Buffer>): Promise<Buffer | null> {
   return isOpaqueRdbType(form.type, form.rdbVersion) ? null : streamedValueDigest(form, value, MAX_ELEMENT_BYTES);
-}
-
-/** Digests a large value as the server sends it. */
-export function readLargeValueDigest(
-  redis: RedisAccess,
-  { node, database, key }: { readonly node: string; readonly database: number; readonly key: Buffer },
-  signal: AbortSignal,
-  asOfMs = 0,
-): Promise<{ readonly isThere: boolean; readonly digest: Buffer | null }> {
-  return withStreamedBulkReply(
-    redis.inDatabase(database).socketOptions(node),
-    [['DUMP', key]],
-    signal,
-    async (reply) => ({
-      isThere: reply !== null,
-      digest: reply && (await digestOfLongDump(reply, asOfMs)),
-    }),
-  );
 }
 
 /** Digests the value in a reply to DUMP. Null for what a module wrote. */

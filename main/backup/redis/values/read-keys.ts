@@ -5,11 +5,10 @@ import { limits } from '../../../../shared/limits.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { borrowBackupFile, readBackupFileRange } from '../../set/read-file.ts';
-import { restorePayloadVersion } from '../../../servers/redis/rdb/older-form.ts';
+import { restorePayloadVersion, valueForServer } from '../../../servers/redis/rdb/older-form.ts';
 import { RdbReader, type LargeRdbEntry, type RdbEntry } from '../rdb/rdb-reader.ts';
 import { buildRestorePayload, formatExpiryArgument } from '../../../servers/redis/rdb/restore-payload.ts';
-import { valueForTarget } from '../restore/restore-keys.ts';
-import { readTargetRdbFormat } from '../restore/target.ts';
+import { readTargetRdbFormat } from '../../../servers/redis/bulk/write-limits.ts';
 import { RedisValue } from './redis-value.ts';
 import { isTurnOver, nextTurn } from '../../continuous/turns.ts';
 
@@ -92,7 +91,7 @@ export async function restoreFoundKey(
   shiftMs: number,
 ): Promise<void> {
   const { encoding } = value.at(0, shiftMs)!;
-  const { dump } = RedisValue.encoded(valueForTarget(await readTargetRdbFormat(redis), encoding) ?? encoding);
+  const { dump } = RedisValue.encoded(valueForServer(await readTargetRdbFormat(redis), encoding) ?? encoding);
   const expiry = formatExpiryArgument(expiresAtMs === null ? 0 : expiresAtMs + shiftMs);
   await redis.inDatabase(database).command(node, ['RESTORE', key, expiry, dump, 'ABSTTL']);
 }

@@ -9,7 +9,7 @@ import {
   isKnownRdbType,
   isRdbStreamType,
 } from '../../../servers/redis/rdb/rdb-grammar.ts';
-import { buildRestorePayload } from '../../../servers/redis/rdb/restore-payload.ts';
+import { buildRestorePayload, decodeDumpPayload } from '../../../servers/redis/rdb/restore-payload.ts';
 import type { StreamEntry } from '../../../servers/redis/rdb/stream-entries.ts';
 import { redisValueDigest } from '../rdb/value-digest.ts';
 import {
@@ -63,13 +63,6 @@ const KINDS = new Map<number, RedisValueKind>(
 /** Valkey's form of a hash whose fields expire is the simplest, and a restore rewrites it for Redis. */
 const VALKEY_HASH = { type: 22, rdbVersion: 80 };
 
-/** An allocator rounds a size up by at most a quarter. */
-const ALLOCATOR_SLACK = 1.25;
-const KEY_OVERHEAD_BYTES = 200;
-const PACKED_OVERHEAD_BYTES = 12;
-/** What a member costs beside its bytes, for the types that are hash tables or skip lists. */
-const TABLE_OVERHEAD_BYTES: Readonly<Record<number, number>> = { 2: 64, 3: 128, 4: 64, 5: 128, 22: 96, 24: 96 };
-
 export const redisKindOfRdbType = (type: number): RedisValueKind =>
   isRdbStreamType(type) ? 'stream' : (KINDS.get(type) ?? 'other');
 
@@ -122,12 +115,7 @@ export class RedisValue {
   }
 
   get encoding(): EncodedRdbValue {
-    const { dump } = this;
-    return {
-      type: dump[0]!,
-      rdbVersion: dump.readUInt16LE(dump.length - DUMP_PAYLOAD_FOOTER_BYTES),
-      value: dump.subarray(1, -DUMP_PAYLOAD_FOOTER_BYTES),
-    };
+    return decodeDumpPayload(this.dump);
   }
 
   get memberKind(): MemberKind | null {
@@ -169,28 +157,6 @@ export class RedisValue {
   get lastFieldExpiryMs(): number {
     if (this.isOpaque || !HASH_FIELD_TTL_RDB_TYPES.has(this.dump[0]!)) return Infinity;
     return [...this.members.values()].reduce((last, parts) => Math.max(last, fieldExpiryMs(parts)), 0);
-  }
-
-  /** A generous estimate of the memory that it takes in a server. A dump may be compressed, so its length says little. */
-  get memoryBytes(): number {
-    const sum = (parts: Iterable<{ readonly length: number }>, overhead: number): number => {
-      let bytes = 0;
-      for (const { length } of parts) bytes += length * ALLOCATOR_SLACK + overhead;
-      return bytes;
-    };
-    if (this.kind === 'string') {
-      const head = this.#cursor().stringHead();
-      return sum([{ length: 'text' in head ? head.text.length : head.bytes }], KEY_OVERHEAD_BYTES);
-    }
-    if (this.kind === 'other') return KEY_OVERHEAD_BYTES + 4 * this.dump.length;
-    const packed = this.stream?.entries.flatMap(({ fields }) => fields) ?? this.elements;
-    const overhead = TABLE_OVERHEAD_BYTES[this.dump[0]!] ?? PACKED_OVERHEAD_BYTES;
-    let bytes = KEY_OVERHEAD_BYTES + sum(packed, PACKED_OVERHEAD_BYTES);
-    // It runs for every key of a revert, so it builds no map of the members.
-    const collection = this.memberKind && this.#collection();
-    for (const parts of collection && collection.kind !== 'list' ? collection.elements : [])
-      bytes += sum(whole(parts), PACKED_OVERHEAD_BYTES) + overhead - PACKED_OVERHEAD_BYTES;
-    return bytes;
   }
 
   /** Returns it without the fields that have expired at that time, and with the expiry of the others later by `shiftMs`. */

@@ -154,6 +154,11 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
     return this.#index.size + this.#goneSize;
   }
 
+  /** The queues follow. A worker takes a job at once, and then needs the key with its data. */
+  get firstPartSize(): number {
+    return this.#beforeGone + this.#gone.data.size;
+  }
+
   get selectedWrites(): number {
     return this.#survey.selectedWrites;
   }

@@ -114,9 +114,8 @@ export async function prepareDefinitions(
 
 /** Waits out a failover, as the reading of keys does. */
 async function readLiveRules({ redis, clock, signal }: RunContext): Promise<readonly RedisDefinition[]> {
-  const owners = new SlotOwners(redis!);
   const read = async () => {
-    await owners.refresh();
+    const owners = await SlotOwners.read(redis!);
     return (await Promise.all(owners.nodes.map((node) => readCompactionRules(redis!, node, signal)))).flat();
   };
   return retry(read, { clock, signal, withinMs: PATIENCE_MS, pauseMs: PAUSE_MS, mayRepeat: isPassing });

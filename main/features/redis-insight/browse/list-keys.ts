@@ -18,6 +18,7 @@ import {
   type KeyBrowserContext,
 } from './key-nodes.ts';
 import { pipelineAllowingReplica } from '../../../servers/redis/keys/scan-node.ts';
+import { scanPages } from '../../../servers/redis/keys/scan-pages.ts';
 
 interface KeySearch {
   readonly pattern: string;
@@ -138,25 +139,27 @@ async function scanNames(
   from: string,
   { pattern, type, slot, count }: KeySearch,
 ): Promise<Names> {
-  const filter = ['MATCH', keyPatternToBytes(pattern), ...(type === '' ? [] : ['TYPE', type])];
   const endMs = performance.now() + PAGE_MS;
   const names: Buffer[] = [];
-  let cursor = from;
+  let [scanned, startMs] = [0, 0];
   let fastestMs: number | undefined;
-  for (let scanned = 0; ;) {
-    const startMs = performance.now();
+  const nextCount = (): number => {
     const paced = Math.round(KEYS_PER_MS * Math.max(MIN_PAUSE_MS, 2 * (fastestMs ?? 0)));
     const step = Math.min(count + scanned, paced, SCAN_COUNT[node.role]);
-    const [[next, found]] = (await ask([['SCAN', cursor, ...filter, 'COUNT', String(step)]])) as [[Buffer, Buffer[]]];
-    names.push(...found.filter((name) => slot === null || slotOfKey(name) === slot));
-    cursor = String(next);
-    scanned += step;
-    if (cursor === '0' || names.length >= count / 2 || performance.now() > endMs) return { names, cursor, scanned };
+    [scanned, startMs] = [scanned + step, performance.now()];
+    return step;
+  };
+  const options = { from, count: nextCount, match: keyPatternToBytes(pattern), type };
+  for await (const { cursor, names: found } of scanPages(async (scan) => (await ask([scan]))[0], options)) {
+    names.push(...found.borrowAll().filter((name) => slot === null || slotOfKey(name) === slot));
+    if (cursor === '0') break;
+    if (names.length >= count / 2 || performance.now() > endMs) return { names, cursor, scanned };
     // The node is left alone for at least half of the time, and longer when it answers slowly.
     const tookMs = performance.now() - startMs;
     fastestMs = Math.min(fastestMs ?? tookMs, tookMs);
     await delay(Math.max(MIN_PAUSE_MS, tookMs));
   }
+  return { names, cursor: '0', scanned };
 }
 
 /** A portion does not wait for the reply to the one before, so a distant node still costs one round trip. */

@@ -68,7 +68,7 @@ export function parseRedisUrl(address: string, more: readonly ConnectionStringOp
       ...(sentinel && { sentinel }),
       ...(username && { username }),
       ...(asksPassword && { asksPassword }),
-      ...(database !== 0 && { database }),
+      ...(database !== undefined && { database }),
       ...(tls && { tls }),
     },
     password,
@@ -124,7 +124,9 @@ function takeSentinel(options: ConnectionStringOptions, inUrl: readonly string[]
   return { sentinel, sentinelPassword };
 }
 
-function databaseIn(typed = '0'): number {
+/** `/0` names a database like any other. An address without one is for all databases. */
+function databaseIn(typed: string | undefined): number | undefined {
+  if (typed === undefined) return undefined;
   if (/^\d+$/.test(typed) && RedisDatabase.safeParse(Number(typed)).success) return Number(typed);
   throw appError('bad_request', 'fleet.address-database');
 }

@@ -84,8 +84,7 @@ function keyOf(runId: string, number: number | string): string {
 
 async function sendLoad(context: StepContext, data: BenchmarkData): Promise<LoadTestState> {
   const redis = redisOf(context).inDatabase(data.database);
-  const owners = new SlotOwners(redis);
-  await owners.refresh();
+  const owners = await SlotOwners.read(redis);
   // The marker keeps these lookups out of the hit rate.
   const mark = createOwnTrafficMarker(() =>
     Promise.all(owners.nodes.map((node) => redis.command(node, [OWN_TRAFFIC_MARKER_COMMAND]))),

@@ -7,12 +7,11 @@ import type { SuggestedRunbook } from '../../../../shared/model/run.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import {
   chosenDatabases,
-  KeyReader,
   keyPatternsOf,
+  noKeysError,
   sumOfEstimates,
-  type DatabasePair,
+  type KeysEstimate,
 } from '../../../backup/between.ts';
-import { appError } from '../../../kit/app-error.ts';
 import { runbookOffer } from '../../../steps/make-steps.ts';
 import { namingApplications } from '../../applications/affected-runbook.ts';
 import { LosingCopyParameter, rescueStoreOf } from '../../copies/rescue.ts';
@@ -25,12 +24,14 @@ import {
 } from '../../copy-from/parts.ts';
 import { concludeWith, defineRunbook, wordsIn } from '../../parts.ts';
 import type en from './en.json';
-import { copySteps, estimateBothSides, EXISTING_KEYS, SAVED_SET, type KeysCopyData } from './steps.ts';
+import { copyChecks, EXISTING_KEYS, surveyOf, type KeysCopyData } from './checks.ts';
+import { copyActs } from './steps.ts';
 
 const text = textsOf<typeof en>();
 
 const Database = parameter(numberParameterSchema(z.number().int().min(0).max(1_000_000)).optional(), { rare: true });
-const MAX_OFFERS = 6;
+
+const mayHaveKeys = ({ keys, isWhole }: KeysEstimate): boolean => keys > 0 || !isWhole;
 
 const onlyDatabaseOf = ({ databases }: KeysCopyData): number | undefined =>
   databases.length === 1 ? databases[0]![1] : undefined;
@@ -55,16 +56,16 @@ const runbook = defineRunbook({
   }),
   async plan(context, { from, keys, existing, database, toDatabase, losingCopy, compare }) {
     const source = await openSource(context, from, 'redis');
-    await using reader = await KeyReader.open(source.redis!, context.signal);
     const chosen = chosenDatabases(source, context, { database, otherDatabase: toDatabase });
-    const all = chosen ? [chosen] : (await reader.databases()).map((each): DatabasePair => [each, each]);
     if (!chosen || chosen[0] === chosen[1]) await requireOtherServers(context, source, 'redis');
+    const survey = await surveyOf(context, { from, keys, existing, databases: chosen && [chosen] });
     // An empty selection is a mistake, and must not empty the target.
-    const seen = (await estimateBothSides(context, { from, keys, databases: all })).filter(
-      ({ comes }) => comes.keys > 0 || !comes.isWhole,
+    if (survey.unmatched.length > 0) throw noKeysError(source, survey.unmatched);
+    const { seen = [], others = [] } = Object.groupBy(survey.databases, (each) =>
+      mayHaveKeys(each.source) ? 'seen' : 'others',
     );
+    const left = existing === 'replace' ? others.filter(({ target }) => mayHaveKeys(target)) : [];
     const names = { keys, source: source.profile.name, target: context.profile.name };
-    if (seen.length === 0) throw appError('not_found', 'between.no-keys', names);
     const saves = existing !== 'keep' && losingCopy === 'save';
     const data: KeysCopyData = {
       from,
@@ -72,12 +73,13 @@ const runbook = defineRunbook({
       compares: compare === 'true',
       keys,
       databases: seen.map(({ databases }) => databases),
+      ...(left.length > 0 && { leftDatabases: left.map(({ databases }) => databases[1]) }),
       existing,
       rescue: saves ? { store: rescueStoreOf(context) } : null,
     };
     const [comes, goes] = [
-      sumOfEstimates(seen.map((each) => each.comes)),
-      sumOfEstimates(seen.map((each) => each.goes)),
+      sumOfEstimates(seen.map((each) => each.source)),
+      sumOfEstimates(seen.map((each) => each.target)),
     ];
     return {
       title: text('plan.title', { keys, source: names.source }),
@@ -88,37 +90,43 @@ const runbook = defineRunbook({
           { value: goes.keys, unit: 'count', label: text(goes.isWhole ? 'figure.there' : 'figure.there.about') },
         ],
       },
-      changes: seen.map(({ databases, comes: { keys: count, bytes }, goes: { keys: now } }) => ({
-        where: `db${databases[1]}`,
-        now: text('now', names),
-        after: text('after', { ...names, database: databases[0] }),
-        seen: text('seen', { count, bytes, now }),
-      })),
+      changes: [
+        ...seen.map(({ databases, source: { keys: count, bytes }, target: { keys: now } }) => ({
+          where: `db${databases[1]}`,
+          now: text('now', names),
+          after: text('after', { ...names, database: databases[0] }),
+          seen: bytes === null ? text('seen.unsized', { count, now }) : text('seen', { count, bytes, now }),
+        })),
+        ...left.map(({ databases }) => ({
+          where: `db${databases[1]}`,
+          now: text('now', names),
+          after: text('after.left', names),
+        })),
+      ],
       warnings: [
+        ...(data.leftDatabases ? [text('warning.left', { ...names, numbers: data.leftDatabases.join(', ') })] : []),
         ...(existing !== 'keep' && !saves ? [text('warning.unsaved')] : []),
         ...(await copyWarnings(context, source, 'redis')),
       ],
       wayBack: text(saves ? 'wayBack' : 'wayBack.none'),
+      ...(saves && { waysBack: waysBack(data) }),
       onlyAdds: existing === 'keep',
       data,
     };
   },
   about: ({ from, keys }: KeysCopyData) => ({ from, pattern: keys }),
-  steps: copySteps,
-  conclude: concludeWith<KeysCopyData>('keys', {
-    more: (data, run) => (run.recorded(SAVED_SET) ? { next: waysBack(data, run.recorded(SAVED_SET)!) } : {}),
-  }),
+  steps: (data: KeysCopyData) => [...copyChecks(data), ...copyActs(data)],
+  conclude: concludeWith<KeysCopyData>('keys'),
 });
 
 /** A restore takes one pattern. It names the database too, because it would remove the matching keys of all others. */
-function waysBack({ keys, databases }: KeysCopyData, set: string): readonly SuggestedRunbook[] {
-  const usual = { set, what: 'redis', redisConflict: 'replace', redisNewer: 'remove' };
-  const offers = databases.flatMap(([, database]) =>
+function waysBack({ keys, databases }: KeysCopyData): readonly SuggestedRunbook[] {
+  const usual = { what: 'redis', redisConflict: 'replace', redisNewer: 'remove' };
+  return databases.flatMap(([, database]) =>
     keyPatternsOf(keys).map((redisKeys) =>
       runbookOffer('back', 'backup.restore', { ...usual, redisKeys, redisDatabase: String(database) }),
     ),
   );
-  return offers.slice(0, MAX_OFFERS);
 }
 
 export const redisCopyFromRunbook = namingApplications<KeysCopyData>(runbook, {

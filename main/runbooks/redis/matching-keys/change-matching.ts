@@ -10,7 +10,12 @@ import { clusterReading } from '../../readings/cluster-reading.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { keyName } from '../../../servers/redis/keys/key-name.ts';
 import { compileKeyPattern, literalKeyOfPattern, keyPatternToBytes } from '../../../servers/redis/keys/key-pattern.ts';
-import type { RedisAccess, RedisCommand } from '../../../servers/redis/redis-access.ts';
+import { scanPages } from '../../../servers/redis/keys/scan-pages.ts';
+import { KeyReader } from '../../../servers/redis/bulk/key-reader.ts';
+import { writingKeys } from '../../../servers/redis/bulk/key-writer.ts';
+import type { KeyWrites } from '../../../servers/redis/bulk/key-writes.ts';
+import type { StoredKey } from '../../../servers/redis/bulk/node-reader.ts';
+import type { RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { createMultiPartProgress } from '../../../steps/progress.ts';
 import type { StepContext } from '../../engine/runbook.ts';
 import { keyOwningPrimaries, type KeySelection } from './preview.ts';
@@ -34,14 +39,16 @@ export interface BulkKeyChange extends KeySelection {
 
 /** Where the keys of a page are. */
 export interface KeyBatchContext {
-  /** Bound to the database of the keys. */
-  readonly redis: RedisAccess;
   readonly node: RedisNode;
   /** The nodes that own keys, as this pass sees them. */
   readonly owners: readonly RedisNode[];
   /** Replicas that would take over from such a node now. */
   replicasOf(owner: RedisNode): number;
   readonly ask: KeyCommandSender;
+  /** The same for another node. It is not cancelled midway. */
+  askOn(node: RedisNode): KeyCommandSender;
+  /** Reads whole values wherever they are. It is not cancelled midway. */
+  read(keys: readonly Buffer[]): Promise<readonly (StoredKey | Error | null)[]>;
   /** Sends one command for each key. How many did something: replies of 1. */
   send(commands: readonly RedisCommand[]): Promise<number>;
   /** The slot of this key is on the move: it is tried again later. Throws where the error says something else. */
@@ -58,9 +65,27 @@ const PAUSE_MS = 500;
 
 /** How many keys were changed: replies of 1. What cannot be changed, however often it is tried, is named as missing. */
 export async function changeMatchingKeys(context: StepContext, change: BulkKeyChange): Promise<number> {
+  const redis = redisOf(context);
+  const progress = createMultiPartProgress({ report: context.progress, unit: 'keys', total: change.expected });
+  let changed = 0;
+  await writingKeys({ ...context, redis, fills: 'up-to-limit' }, async (writes) => {
+    await using reader = new KeyReader(redis, new AbortController().signal, writes.reader.owners);
+    changed += await passUntilStill({ context, change, writes, reader }, progress);
+  });
+  return changed;
+}
+
+interface Work {
+  readonly context: StepContext;
+  readonly change: BulkKeyChange;
+  readonly writes: KeyWrites;
+  readonly reader: KeyReader;
+}
+
+async function passUntilStill(work: Work, progress: ReturnType<typeof createMultiPartProgress>): Promise<number> {
+  const { context, change } = work;
   const { clock, signal } = context;
   const only = literalKeyOfPattern(change.pattern);
-  const progress = createMultiPartProgress({ report: context.progress, unit: 'keys', total: change.expected });
   let changed = 0;
   let troubleSinceMs: number | null = null;
   let longPasses = 0;
@@ -84,7 +109,7 @@ export async function changeMatchingKeys(context: StepContext, change: BulkKeyCh
       const passOn = async (node: RedisNode): Promise<void> => {
         const label = formatAddress(node);
         progress.begin(label, null);
-        await passOver({ node, only, change, context, left, seen }, (count) => {
+        await passOver({ ...work, node, only, left, seen }, (count) => {
           changed += count;
           progress.add(label, count);
         });
@@ -149,12 +174,10 @@ interface Look {
   readonly nodes: readonly RedisNode[];
 }
 
-interface Pass {
+interface Pass extends Work {
   readonly node: RedisNode;
   /** The only key there can be; null: all must be looked at. */
   readonly only: Buffer | null;
-  readonly change: BulkKeyChange;
-  readonly context: StepContext;
   /** Takes keys that were there and could not be changed, because their slot is on the move. */
   readonly left: Buffer[];
   readonly seen: Look;
@@ -164,11 +187,13 @@ interface Pass {
 const MAX_LEFT = 100;
 
 async function passOver(
-  { node, only, change, context, left, seen: { owners, all } }: Pass,
+  { node, only, change, context, writes, reader, left, seen: { owners, all } }: Pass,
   onChanged: (count: number) => void,
 ): Promise<void> {
-  const redis = redisOf(context).inDatabase(change.database);
-  const ask = createKeyCommandSender(redis, node, { signal: context.signal, timeoutMs: ANSWER_TIMEOUT_MS });
+  const { database } = change;
+  const askOn = (to: RedisNode): KeyCommandSender =>
+    createKeyCommandSender({ pipeline: (id, commands) => writes.exchange(id, database, commands) }, to);
+  const ask = askOn(node);
   const putOff = (key: Buffer, error: Error): void => {
     if (!isRetryableClusterError(error)) throw error;
     // The single key is not here, and the node that takes its slot comes next.
@@ -176,10 +201,11 @@ async function passOver(
     if (left.length < MAX_LEFT) left.push(Buffer.from(key));
   };
   const place: KeyBatchContext = {
-    redis,
     node,
     owners,
     ask,
+    askOn,
+    read: (keys) => reader.tryRead(database, keys),
     putOff,
     replicasOf: (owner) =>
       all.filter((each) => each.role === 'replica' && each.primary === owner.id && isReplicaLinkUp(each)).length,
@@ -194,28 +220,17 @@ async function passOver(
       return replies.filter((each) => each === 1).length;
     },
   };
-  const pages = only === null ? matchingKeys(context, place, change.pattern) : [[only]];
-  for await (const page of pages) onChanged(await change.change(page, place));
-}
-
-async function* matchingKeys(
-  context: StepContext,
-  { redis, node }: KeyBatchContext,
-  pattern: string,
-): AsyncGenerator<readonly Buffer[]> {
-  const { signal } = context;
-  const wanted = compileKeyPattern(pattern);
-  let cursor = '0';
-  do {
+  if (only !== null) return onChanged(await change.change([only], place));
+  const options = { signal: context.signal, timeoutMs: ANSWER_TIMEOUT_MS };
+  const send = async (scan: RedisCommand) => {
     await context.untilContinued();
-    const scan = ['SCAN', cursor, 'MATCH', keyPatternToBytes(pattern), 'COUNT', String(PAGE_KEYS)];
-    const [reply] = await redis.pipeline(node.id, [scan], { signal, timeoutMs: ANSWER_TIMEOUT_MS });
-    if (reply instanceof Error) throw reply;
-    const [next, names] = Array.isArray(reply) ? reply : [];
-    cursor = next === undefined ? '0' : String(next);
-    const page = (Array.isArray(names) ? names : []).filter((name) => Buffer.isBuffer(name)).filter(wanted);
-    if (page.length > 0) yield page;
-  } while (cursor !== '0');
+    return redisOf(context).inDatabase(database).commandBuffer(node.id, scan, options);
+  };
+  const isChosen = compileKeyPattern(change.pattern);
+  for await (const { names } of scanPages(send, { match: keyPatternToBytes(change.pattern), count: PAGE_KEYS })) {
+    const page = names.borrowAll().filter(isChosen);
+    if (page.length > 0) onChanged(await change.change(page, place));
+  }
 }
 
 function placesOf(nodes: readonly RedisNode[], only: Buffer | null): string {

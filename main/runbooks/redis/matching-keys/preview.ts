@@ -2,9 +2,9 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import type { SampledEstimate } from '../../../../shared/contract/redis/insight.ts';
-import { isDataBearingPrimary, type RedisNode } from '../../../../shared/model/redis.ts';
+import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
-import { appError } from '../../../kit/app-error.ts';
+import { primariesWithKeys } from '../../../servers/redis/bulk/key-walk.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { keyName } from '../../../servers/redis/keys/key-name.ts';
@@ -70,15 +70,7 @@ export function previewMatchingKeys(
 
 /** The nodes that own keys. Throws where one of them cannot be asked: its keys would be left out without a word. */
 export async function keyOwningPrimaries(context: RunbookContext): Promise<readonly RedisNode[]> {
-  const { nodes } = await clusterReading(context);
-  // A node that takes its first slot has keys of it before it owns any.
-  const owners = Object.values(nodes).filter(
-    (node) => isDataBearingPrimary(node) || (node.role === 'primary' && node.open.length > 0),
-  );
-  const lost = owners.find(({ presence }) => presence !== 'live');
-  if (lost) throw appError('unreachable', 'redis.shard-does-not-answer', { node: formatAddress(lost) });
-  if (owners.length === 0) throw appError('unreachable', 'redis.no-redis-node-profile-could');
-  return owners.toSorted((a, b) => (a.ranges[0]?.from ?? 0) - (b.ranges[0]?.from ?? 0));
+  return primariesWithKeys(await clusterReading(context));
 }
 
 async function readPreview(

@@ -25,9 +25,9 @@ export function nodesOfKey(owners: readonly RedisNode[], key: Buffer): readonly 
 
 /** Every command is about one key, given as bytes. */
 export function createKeyCommandSender(
-  redis: RedisAccess,
+  redis: Pick<RedisAccess, 'pipeline'>,
   node: RedisNode,
-  options: RedisCommandOptions,
+  options?: RedisCommandOptions,
 ): KeyCommandSender {
   return async (commands) => {
     const asked = commands.map((command) => {

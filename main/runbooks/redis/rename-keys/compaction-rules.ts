@@ -27,8 +27,7 @@ const OWED_RULES = journalKey<readonly OwedRule[]>('renamed-rules');
 
 async function readKeyspace(context: StepContext, database: number) {
   const redis = redisOf(context).inDatabase(database);
-  const owners = new SlotOwners(redis);
-  await owners.refresh();
+  const owners = await SlotOwners.read(redis);
   const has = async (key: Buffer): Promise<boolean> => (await redis.command(owners.of(key), ['EXISTS', key])) === 1;
   return { nodes: owners.nodes, has };
 }

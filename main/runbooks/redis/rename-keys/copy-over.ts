@@ -9,12 +9,7 @@ import { appError } from '../../../kit/app-error.ts';
 import type { RedisBufferReply, RedisCommand } from '../../../servers/redis/redis-access.ts';
 import type { StepContext } from '../../engine/runbook.ts';
 import type { KeyBatchContext } from '../matching-keys/change-matching.ts';
-import {
-  createKeyCommandSender,
-  isRetryableClusterError,
-  nodesOfKey,
-  type KeyCommandSender,
-} from '../matching-keys/where-keys-are.ts';
+import { isRetryableClusterError, nodesOfKey } from '../matching-keys/where-keys-are.ts';
 import { LARGE_KEY_THRESHOLD_BYTES } from '../slots/lane.ts';
 import {
   deleteKeysIfUnchanged,
@@ -43,7 +38,6 @@ export interface CrossSlotRenameContext {
 
 const MAX_KEYS = 500;
 const MAX_BYTES = 4_000_000;
-const ANSWER_TIMEOUT_MS = 30_000;
 const REPLICA_TIMEOUT_MS = 5_000;
 /** A key that is written to in each of so many moments is left to somebody who can stop the writers. */
 const TRIES = 50;
@@ -56,7 +50,7 @@ export async function renameKeysAcrossSlots(
   work: CrossSlotRenameContext,
 ): Promise<number> {
   const { context, place, onKept } = work;
-  await requireDeletePermission(askFor(work, place.node), tombstoneKeyFor(renamings[0]!.key, context.runId));
+  await requireDeletePermission(place.ask, tombstoneKeyFor(renamings[0]!.key, context.runId));
   const untouched = await withFreeNames(await recoverInterruptedRenames(renamings, work), work);
   const sizes = await place.ask(untouched.map(({ key }) => ['MEMORY', 'USAGE', key]));
   let renamed = 0;
@@ -96,7 +90,7 @@ async function withFreeNames(
 ): Promise<readonly KeyRename[]> {
   const targets = Map.groupBy(renamings, (each) => targetOf(each, work));
   const free = [...targets].map(async ([target, own]) => {
-    const replies = await askFor(work, target)(own.map(({ name }) => ['EXISTS', name]));
+    const replies = await work.place.askOn(target)(own.map(({ name }) => ['EXISTS', name]));
     return own.filter(({ key }, index) => {
       const isTaken = replies[index] === 1;
       if (isTaken) work.onKept(key, 'taken');
@@ -120,7 +114,7 @@ export async function recoverInterruptedRenames(
   // Commands that were on their way have arrived by then, or do nothing any more.
   const landedMs = Math.max(...open.map(({ key }) => copies.begunMs(key)!)) + 2 * KEY_DELETE_DEADLINE_MS;
   if (landedMs > context.clock.now()) await context.clock.sleep(landedMs - context.clock.now());
-  const ask = askFor(work, place.node);
+  const ask = place.ask;
   const answers = await ask(
     open.flatMap(({ key }) => [
       ['EXISTS', tombstoneKeyFor(key, context.runId)],
@@ -154,8 +148,9 @@ interface Outcome {
 /** Is not given up in the middle: two copies of a key would stay. */
 async function copyBatch(batch: readonly KeyRename[], work: CrossSlotRenameContext): Promise<Outcome> {
   const { context, place, copies, onKept } = work;
-  const ask = askFor(work, place.node);
+  const ask = place.ask;
   const values = await dumpKeysWithExpiry(
+    place,
     ask,
     batch.map(({ key }) => key),
   );
@@ -228,7 +223,7 @@ async function restore(
   ]);
   const hasReplica = work.place.replicasOf(target) > 0;
   const confirm: readonly RedisCommand[] = hasReplica ? [['WAIT', '1', String(REPLICA_TIMEOUT_MS)]] : [];
-  const replies = await askFor(work, target)([...commands, ...confirm]);
+  const replies = await work.place.askOn(target)([...commands, ...confirm]);
   const restored = replies.slice(0, originals.length);
   const confirmed = hasReplica ? replies.at(-1) : 1;
   // A node that has become a replica meanwhile refuses to wait for others.
@@ -240,9 +235,9 @@ async function restore(
 
 /** Removes the copy of a key whose original is there. False: somebody has written to it, or another key has that name. */
 async function withdraw(renaming: KeyRename, work: CrossSlotRenameContext): Promise<boolean> {
-  const ask = askFor(work, targetOf(renaming, work));
+  const ask = work.place.askOn(targetOf(renaming, work));
   const { key, name } = renaming;
-  const [found = null] = await dumpKeysWithExpiry(ask, [name]);
+  const [found = null] = await dumpKeysWithExpiry(work.place, ask, [name]);
   if (found instanceof Error) throw onTheMove(found);
   if (found === null) return true;
   if (!work.copies.isCopyOf(key, found)) return false;
@@ -256,9 +251,4 @@ function onTheMove(error: Error): Error {
   return isRetryableClusterError(error)
     ? appError('conflict', 'redis.slots-keep-moving', {}, { retryable: true })
     : error;
-}
-
-/** Without the run's signal: it is stopped between two batches. */
-function askFor({ place }: CrossSlotRenameContext, node: RedisNode): KeyCommandSender {
-  return createKeyCommandSender(place.redis, node, { timeoutMs: ANSWER_TIMEOUT_MS });
 }

@@ -3,6 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import type { RedisCommand } from '../../../servers/redis/redis-access.ts';
+import type { KeyBatchContext } from '../matching-keys/change-matching.ts';
 import { isRetryableClusterError, type KeyCommandSender } from '../matching-keys/where-keys-are.ts';
 import type { KeyDump } from './own-copies.ts';
 
@@ -68,25 +69,17 @@ export async function requireDeletePermission(ask: KeyCommandSender, absent: Buf
 
 /** Null: there is no such key. */
 export async function dumpKeysWithExpiry(
+  { read }: Pick<KeyBatchContext, 'read'>,
   ask: KeyCommandSender,
   keys: readonly Buffer[],
 ): Promise<readonly (KeyDumpWithExpiry | Error | null)[]> {
   if (keys.length === 0) return [];
-  const nowMs = await timeOf(ask);
-  const replies = await ask(
-    keys.flatMap((key): readonly RedisCommand[] => [
-      ['DUMP', key],
-      ['PTTL', key],
-    ]),
-  );
-  return keys.map((_, index) => {
-    const [dump = null, left = null] = replies.slice(2 * index, 2 * index + 2);
-    if (dump instanceof Error) return dump;
-    if (left instanceof Error) return left;
-    if (!Buffer.isBuffer(dump) || typeof left !== 'number' || left === -2) return null;
-    // 0 would mean for ever.
-    const leftMs = left < 0 ? null : Math.max(1, left);
-    return { dump, leftMs, expiresAtMs: leftMs && nowMs + leftMs };
+  const [found, nowMs] = await Promise.all([read(keys), timeOf(ask)]);
+  return found.map((stored) => {
+    if (stored === null || stored instanceof Error) return stored;
+    const { dump, expiresAtMs } = stored;
+    // The copy gets the remaining time, because its node's clock may differ. 0 would mean for ever.
+    return { dump, expiresAtMs, leftMs: expiresAtMs === null ? null : Math.max(1, expiresAtMs - nowMs) };
   });
 }
 

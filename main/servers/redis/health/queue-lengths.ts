@@ -9,6 +9,7 @@ import { keyspaceCountsByDatabase, replyFields, type RedisInfo } from '../readin
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
 import type { QueueBacklog } from './server-view.ts';
+import { scanPages } from '../keys/scan-pages.ts';
 
 const MAX = { databases: 4, scans: 20, queues: 100 } as const;
 const SEARCH_EVERY_MS = 15_000;
@@ -74,11 +75,10 @@ async function findQueues(send: Send, info: RedisInfo): Promise<readonly Queues[
     await send([['SELECT', String(database)]]);
     for (const type of ['list', 'stream'] as const) {
       const keys: Buffer[] = [];
-      for (let [scans, cursor] = [0, '']; cursor !== '0' && scans < MAX.scans && keys.length < MAX.queues; scans += 1) {
-        const [page] = await send([['SCAN', cursor || '0', 'COUNT', '1000', 'TYPE', type]]);
-        if (!Array.isArray(page)) break;
-        cursor = String(page[0]);
-        keys.push(...(page[1] as Buffer[]));
+      let scans = 0;
+      for await (const { names } of scanPages(async (scan) => (await send([scan]))[0], { count: 1000, type })) {
+        keys.push(...names.borrowAll());
+        if ((scans += 1) === MAX.scans || keys.length >= MAX.queues) break;
       }
       if (keys.length > 0) found.push({ database, type, keys: keys.slice(0, MAX.queues) });
     }

@@ -62,3 +62,8 @@ export const unescapeKeyName = (name: string): Buffer => Buffer.from(parseByteEs
 
 /** A failover, a benchmark, a restart and a restore test write such keys to measure or mark a server. They hold nobody's data. */
 export const isTemporaryRunKey = (name: string): boolean => /^marsad:(?:probe|benchmark|road|drill):/.test(name);
+
+const SHOWN_NAME_BYTES = 200;
+
+/** As it stands in a sentence. */
+export const printableKeyName = (key: Buffer): string => `"${printableBytes(key, SHOWN_NAME_BYTES)}"`;

@@ -32,6 +32,11 @@ export class PackedKeyNames {
     return Buffer.from(this.bytes.subarray(this.starts[index], this.ends[index]));
   }
 
+  /** No copies: each keeps all of the names in memory. */
+  borrowAll(): Buffer[] {
+    return this.starts.map((start, index) => this.bytes.subarray(start, this.ends[index]));
+  }
+
   slice(from: number, to?: number): PackedKeyNames {
     return new PackedKeyNames(this.bytes, this.starts.slice(from, to), this.ends.slice(from, to));
   }

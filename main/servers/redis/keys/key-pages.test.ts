@@ -9,7 +9,9 @@ test('of a slot that cannot be read in pages, no answer holds millions of keys',
   let largest = 0;
   const node: KeyNameSource = {
     size: async () => 5_000_000,
-    scan: async () => ({ cursor: '0', names: PackedKeyNames.of() }),
+    async *pages() {
+      yield { cursor: '0', names: PackedKeyNames.of() };
+    },
     countsOf: async (slots) => slots.map(() => 5_000_000),
     namesIn: async (slots) =>
       slots.map(({ count }) => {

@@ -24,7 +24,7 @@ export interface KeySampleStratum {
 }
 
 /** Who is asked for the names. */
-export type KeyNameSource = Pick<KeyScanPipe, 'size' | 'scan' | 'countsOf' | 'namesIn'>;
+export type KeyNameSource = Pick<KeyScanPipe, 'size' | 'pages' | 'countsOf' | 'namesIn'>;
 
 const PAGE_KEYS = 1000;
 /** Neighbours in a hash table have nothing in common: a page is many draws. */
@@ -74,16 +74,14 @@ async function* scannedPages(
   goesOn: (cursor: string) => boolean,
   belongs?: (key: Buffer) => boolean,
 ): AsyncGenerator<readonly KeySampleGroup[]> {
-  let cursor = from;
-  do {
-    const page = await node.scan(cursor, PAGE_KEYS);
-    cursor = page.cursor;
+  for await (const page of node.pages(from, PAGE_KEYS)) {
     const names = belongs === undefined ? page.names : page.names.filter(belongs);
     yield Array.from({ length: Math.ceil(names.length / GROUP_KEYS) }, (_, index) => ({
       names: names.slice(index * GROUP_KEYS, (index + 1) * GROUP_KEYS),
       isOpen: false,
     }));
-  } while (goesOn(cursor));
+    if (!goesOn(page.cursor)) return;
+  }
 }
 
 /** Every slot counts as one draw of the sample. */

@@ -1,33 +1,41 @@
 // Knows which node owns each slot, and reads it again when a node says otherwise.
 
 import { SLOT_COUNT, slotOfKey } from '../../../../shared/slots.ts';
-import type { RedisAccess } from '../redis-access.ts';
+import type { RedisAccess, RedisReading } from '../redis-access.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { WHILE_LATE } from '../reading/read-with-retry.ts';
 import { retry } from '../../../../shared/errors/retry.ts';
+
+/** Outside a cluster. An old primary takes writes for some seconds more and throws them away, so the Sentinels' word counts. */
+export function solePrimaryOf({ summary, nodes }: RedisReading): string | undefined {
+  return summary.sentinel ? summary.askedNode : Object.values(nodes).find(({ role }) => role === 'primary')?.id;
+}
+
+const readNodes = (redis: RedisAccess): Promise<RedisReading> => retry(() => redis.read(), WHILE_LATE);
 
 export class SlotOwners {
   readonly #redis: RedisAccess;
   #owners: (string | undefined)[] = [];
   isCluster = false;
 
-  constructor(redis: RedisAccess) {
+  constructor(redis: RedisAccess, reading: RedisReading) {
     this.#redis = redis;
+    this.update(reading);
+  }
+
+  static async read(redis: RedisAccess): Promise<SlotOwners> {
+    return new SlotOwners(redis, await readNodes(redis));
   }
 
   async refresh(): Promise<void> {
-    const { summary, nodes } = await retry(() => this.#redis.read(), WHILE_LATE);
-    this.isCluster = summary.mode === 'cluster';
-    const primaries = Object.values(nodes).filter(({ role }) => role === 'primary');
-    if (!this.isCluster) {
-      // An old primary takes writes for some seconds more, and throws them away: who knows better are the Sentinels.
-      const owner = summary.sentinel === undefined ? primaries[0]?.id : summary.askedNode;
-      this.#owners = Array.from({ length: SLOT_COUNT }, () => owner);
-      return;
-    }
-    const owners: (string | undefined)[] = Array.from({ length: SLOT_COUNT });
-    for (const { id, ranges } of primaries) for (const { from, to } of ranges) owners.fill(id, from, to + 1);
-    this.#owners = owners;
+    this.update(await readNodes(this.#redis));
+  }
+
+  update(reading: RedisReading): void {
+    this.isCluster = reading.summary.mode === 'cluster';
+    this.#owners = this.isCluster ? Array.from({ length: SLOT_COUNT }) : [solePrimaryOf(reading)];
+    for (const { id, role, ranges } of this.isCluster ? Object.values(reading.nodes) : [])
+      for (const { from, to } of role === 'primary' ? ranges : []) this.#owners.fill(id, from, to + 1);
   }
 
   /** The nodes that own a slot. */
@@ -42,22 +50,13 @@ export class SlotOwners {
     return owner;
   }
 
-  /** Groups them by the node and database where they are asked for. */
-  homesOf<Key extends { readonly key: Buffer; readonly database: number }>(
-    keys: readonly Key[],
-  ): readonly (readonly [node: string, database: number, keys: readonly Key[]])[] {
-    const homes = Map.groupBy(keys, ({ key, database }) => `${this.of(key)} ${database}`);
-    return [...homes.values()].map((own) => [this.of(own[0]!.key), own[0]!.database, own]);
-  }
-
   find(key: Buffer): string | undefined {
     return this.#owners[this.isCluster ? slotOfKey(key) : 0];
   }
 
-  /** Where a slot is moving to, according to the node it leaves. */
-  async importerOf(key: Buffer, nodeId: string): Promise<string | undefined> {
-    const slot = slotOfKey(key);
+  /** Tells for a key where its slot is moving to, according to the node that it leaves. */
+  async importersAt(nodeId: string): Promise<(key: Buffer) => string | undefined> {
     const myself = (await this.#redis.viewOf(nodeId)).find(({ isMyself }) => isMyself);
-    return myself?.open.find((open) => open.slot === slot && open.kind === 'migrating')?.peer;
+    return (key) => myself?.open.find(({ slot, kind }) => slot === slotOfKey(key) && kind === 'migrating')?.peer;
   }
 }

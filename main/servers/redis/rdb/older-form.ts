@@ -1,6 +1,7 @@
 // Rewrites a value for an older server. Every version of Redis writes some values in a form that the one before does not know, and Valkey
 // and Redis have their own forms for fields that expire. The content stays the same.
 
+import { AppError } from '../../../../shared/errors.ts';
 import { damaged } from '../../../kit/damage.ts';
 import { RDB_NEED_MORE_BYTES_ERROR, RdbCursor } from './rdb-cursor.ts';
 import {
@@ -71,6 +72,19 @@ export function canDowngradeRdbType(type: number, by: SupportedRdbVersion): bool
   if (type === RDB_ARRAY_TYPE || isHashTemplateType(type)) return false;
   if (type > LAST_COMMON_TYPE && !isRdbStreamType(type)) return by.rdbVersion >= 12;
   return type >= 16;
+}
+
+/** Returns null if the server has no form for it. What cannot be read is sent as it is: the server decides. */
+export function valueForServer(by: SupportedRdbVersion | null, written: EncodedRdbValue): EncodedRdbValue | null {
+  const { type, rdbVersion, value } = written;
+  const asItIs = { type, value, rdbVersion: restorePayloadVersion(type, rdbVersion) };
+  if (by === null || canServerReadRdbType(type, rdbVersion, by)) return asItIs;
+  try {
+    return downgradeRdbValue(written, by);
+  } catch (error) {
+    if (error instanceof AppError) return asItIs;
+    throw error;
+  }
 }
 
 /** Null if that server has nothing of the kind. Throws `damaged`. */

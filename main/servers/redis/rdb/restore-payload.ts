@@ -3,6 +3,7 @@
 
 import { respCommandHeader, type RespCommandWriter } from '../wire/command-writer.ts';
 import { appendCrc64, Crc64 } from './crc64.ts';
+import type { EncodedRdbValue } from './older-form.ts';
 
 const TYPE_BYTES = 1;
 const VERSION_BYTES = 2;
@@ -23,6 +24,12 @@ export function buildRestorePayload(type: number, value: Uint8Array, rdbVersion:
   const payload = Buffer.allocUnsafe(value.length + DUMP_PAYLOAD_OVERHEAD_BYTES);
   writePayload(payload, 0, type, value, rdbVersion);
   return payload;
+}
+
+/** The value is borrowed from the payload. */
+export function decodeDumpPayload(dump: Buffer): EncodedRdbValue {
+  const end = dump.length - VERSION_BYTES - CRC_BYTES;
+  return { type: dump[0]!, rdbVersion: dump.readUInt16LE(end), value: dump.subarray(TYPE_BYTES, end) };
 }
 
 const HEADS = [4, 5, 6].map((words) => respCommandHeader('RESTORE', words));

@@ -53,7 +53,7 @@ export function openRedisCommandPipe(
 export async function openPipelineSocket<Reply>(
   options: RedisSocketOptions,
   { safety, lifetime, reader, silenceMs }: OpenPipelineSocketOptions<Reply>,
-): Promise<RedisPipelineSocket<Reply> & { readonly closed: Promise<void> }> {
+): Promise<RedisPipelineSocket<Reply>> {
   const { connectionName, database = 0 } = options;
   const login = await resolveCurrentLogin(options);
   const socket = await openSocket(options).catch((error: unknown) => {

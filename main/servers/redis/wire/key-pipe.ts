@@ -5,7 +5,8 @@ import type { Lifetime } from '../../../../shared/lifetime.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { isRedisError, toRedisError } from '../errors.ts';
 import { PackedKeyNames } from '../keys/key-names.ts';
-import type { KeyMetadata, KeyScanPipe, RedisPipeOptions, RedisSocketOptions } from '../redis-access.ts';
+import { scanPages } from '../keys/scan-pages.ts';
+import type { KeyMetadata, KeyScanPipe, RedisCommand, RedisPipeOptions, RedisSocketOptions } from '../redis-access.ts';
 import { openPipelineSocket } from './command-pipe.ts';
 import { KeyScanReplyReader, type KeyScanReply } from './key-replies.ts';
 import { KeyCommandEncoder } from './key-questions.ts';
@@ -41,7 +42,7 @@ export async function openKeyScanPipe(
     }
   }
 
-  async function ask(commands: readonly (readonly string[])[]): Promise<readonly KeyScanReply[]> {
+  async function ask(commands: readonly RedisCommand[]): Promise<readonly KeyScanReply[]> {
     if (commands.length === 0) return [];
     const replies = await pipe.exchange(encodeRespCommands(commands), commands.length);
     for (const reply of replies) if (reply instanceof RespErrorReply) throw refused(reply);
@@ -78,11 +79,7 @@ export async function openKeyScanPipe(
 
   return {
     size: async () => Number((await ask([['DBSIZE']]))[0]),
-    async scan(cursor, count) {
-      const [page] = await ask([['SCAN', cursor, 'COUNT', String(count)]]);
-      const names = namesIn(page);
-      return { cursor: names.length === 0 ? '0' : names.at(0).toString(), names: names.slice(1) };
-    },
+    pages: (from, count) => scanPages(async (scan) => (await ask([scan]))[0], { from, count }),
     async countsOf(slots) {
       const counts = await ask(slots.map((slot) => ['CLUSTER', 'COUNTKEYSINSLOT', String(slot)]));
       return counts.map(Number);

@@ -1,7 +1,7 @@
 // One reply of a Redis server that is too long to be held: its bytes are handed out as they come, at the pace of whoever reads them.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { encodeRespCommand } from './resp.ts';
+import { encodeRespCommand, encodeRespCommands } from './resp.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
 import { resolveCurrentLogin } from '../../connect/sign-in/credentials.ts';
 import { authCommandArgs } from './auth.ts';
@@ -19,14 +19,14 @@ export interface StreamedBulkReply {
 }
 
 /**
- * Sends `commands` on a socket of its own, which only read, and runs `use` on the bulk string that answers the last one; null: there
- * is none. The socket is gone when it ends. Throws what the server answers instead.
+ * Sends `commands` together on a socket of its own, and runs `use` on the bulk string that answers the last one, or on null. `earlier` has
+ * the words of the other replies. The commands must only read. The socket is gone when it ends. Throws any error reply.
  */
 export async function withStreamedBulkReply<Result>(
   options: RedisSocketOptions,
   commands: readonly (readonly (string | Buffer)[])[],
   signal: AbortSignal,
-  use: (reply: StreamedBulkReply | null) => Promise<Result>,
+  use: (reply: StreamedBulkReply | null, earlier: readonly (readonly string[])[]) => Promise<Result>,
 ): Promise<Result> {
   const { database = 0 } = options;
   const user = await resolveCurrentLogin(options);
@@ -45,16 +45,28 @@ export async function withStreamedBulkReply<Result>(
       if (done) throw toRedisError(new Error('Connection is closed.'), options);
       return value;
     });
-    let head = '';
-    for (const command of [...login, ...select, ...commands]) {
+    const line = async (): Promise<string> => {
+      const text = await feed.line();
+      if (text.startsWith('-')) throw toRedisError(new Error(text.slice(1, 200)), options);
+      return text;
+    };
+    for (const command of [...login, ...select]) {
       socket.write(encodeRespCommand(command));
-      head = await feed.line();
-      if (head.startsWith('-')) throw toRedisError(new Error(head.slice(1, 200)), options);
+      await line();
+    }
+    socket.write(encodeRespCommands(commands));
+    const earlier: string[][] = [];
+    let head = await line();
+    for (; earlier.length < commands.length - 1; head = await line()) {
+      const words = head.startsWith('*') ? [] : [head.slice(1)];
+      // Each word of a list follows a line with its length.
+      while (head.startsWith('*') && words.length < Number(head.slice(1))) words.push(await line().then(line));
+      earlier.push(words);
     }
     const bytes = Number(head.slice(1));
     if (!head.startsWith('$') || !Number.isSafeInteger(bytes))
       throw appError('unsupported', 'redis.server-answers-another-way-than');
-    return await use(bytes < 0 ? null : { bytes, parts: feed.take(bytes) });
+    return await use(bytes < 0 ? null : { bytes, parts: feed.take(bytes) }, earlier);
   } catch (error) {
     throw error instanceof AppError ? error : toRedisError(error, options);
   } finally {

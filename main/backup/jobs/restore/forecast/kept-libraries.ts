@@ -27,7 +27,10 @@ export async function keptLibraryWarnings(context: JobContext, data: RestorePlan
 /** For a point in time it returns all of the server's, because only the replay shows their code at that time. */
 async function keptLibraries({ redis, backups, signal }: JobContext, data: RestorePlanData): Promise<string[]> {
   const lists = await Promise.all((await primariesOf(redis!)).map(({ id }) => listLibraries(redis!, id)));
-  const live = lists.flat().map(({ words }) => ({ name: words[0]!, code: definitionBytes(words[1]!).toString() }));
+  // The run says so if it may not list them, and loads none then.
+  const live = lists
+    .flatMap((list) => (list.state === 'read' ? list.value : []))
+    .map(({ words }) => ({ name: words[0]!, code: definitionBytes(words[1]!).toString() }));
   if (live.length === 0 || data.redis!.time) return live.map(({ name }) => name);
   const set = await backups.open(data.set, { storeId: data.fetchFrom, signal });
   return (await readFunctionLibraries(set, set.manifest.redis!))

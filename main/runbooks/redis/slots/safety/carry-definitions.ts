@@ -63,7 +63,10 @@ export async function moveSlotsWithDefinitions(
   const receivers = new Map(wanted.map(({ slot, to }) => [slot, to.id]));
   /** RediSearch 2 accepts an index only on the owner of the slot of its name. Returns the definitions that wait for that slot. */
   const copyAhead = async (from: string, to: string): Promise<readonly RedisDefinition[]> => {
-    const all = [...(await lackingIndexes(context, from, to)), ...(await listLibraries(options.redis, from))];
+    const libraries = await listLibraries(options.redis, from);
+    if (libraries.state !== 'read')
+      await report(`libraries-${from}`, [{ label: 'FUNCTION LIST', reason: libraries.reason }]);
+    const all = [...(await lackingIndexes(context, from, to)), ...(libraries.state === 'read' ? libraries.value : [])];
     const missing = await createDefinitions(all, { ...options, node: to });
     const waits = ({ redirected }: MissingDefinition): boolean =>
       redirected !== undefined && receivers.get(slotOf(redirected)) === to;

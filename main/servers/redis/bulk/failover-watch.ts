@@ -1,12 +1,13 @@
+// Tells whether a failover or a restart may have lost confirmed writes.
 // After a failover by hand, as by SENTINEL FAILOVER, the old primary takes writes for some seconds more, and then throws them away. Its
 // only sign of that is a replica that no longer acknowledges.
 
 import type { Clock } from '../../../../shared/clock.ts';
-import type { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
-import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
-import { WHILE_LATE } from '../../../servers/redis/reading/read-with-retry.ts';
-import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
-import type { KeyCommandBatcher } from './key-batches.ts';
+import type { SlotOwners } from '../keys/slot-owners.ts';
+import { parseInfo } from '../reading/parse-info.ts';
+import { WHILE_LATE } from '../reading/read-with-retry.ts';
+import type { RedisAccess, RedisReading } from '../redis-access.ts';
+import type { NodePipes } from './node-pipes.ts';
 import { retry } from '../../../../shared/errors/retry.ts';
 
 const READING_AGE_MS = 2000;
@@ -32,22 +33,32 @@ export class FailoverWatch {
   /** The primaries whose replicas did not all acknowledge in time. */
   readonly #ahead = new Set<string>();
 
-  private constructor(watched: Watched) {
+  /** The replication id of each primary that answered the last reading. A restart or a promotion changes it. */
+  #histories: ReadonlyMap<string, string> = new Map();
+
+  /** `reading` is of the servers before the first write. */
+  constructor(watched: Watched, reading: RedisReading) {
     this.#watched = watched;
+    this.#note(reading);
   }
 
-  static async begin(watched: Watched): Promise<FailoverWatch> {
-    const watch = new FailoverWatch(watched);
-    await watch.#read();
-    return watch;
+  /** Differs after a failover or a restart. Null if a primary does not tell its replication id. */
+  get primariesId(): string | null {
+    const ids = this.#watched.owners.nodes.map((node) => this.#histories.get(node));
+    return ids.every(Boolean) ? ids.join() : null;
   }
 
-  /** Gives the replicas some time to get what was written. Returns false if a failover may have lost it. */
-  async isKept<Note>(batches: KeyCommandBatcher<Note>): Promise<boolean> {
-    const { live, named, rivals } = await this.#read();
-    if (this.#replicas.size + rivals.length === 0) return batches.lostConnections === 0;
+  /** Gives the replicas some time to get what was written. Returns false if a failover or a restart may have lost it. */
+  async isKept(pipes: NodePipes): Promise<boolean> {
+    const [before, wasCut] = [this.#histories, pipes.hasLostConnection];
+    const options = { isExact: true, maxAgeMs: wasCut ? 0 : READING_AGE_MS };
+    const { live, named, rivals } = this.#note(await retry(() => this.#watched.redis.read(options), WHILE_LATE));
+    // A broken link loses nothing that the same primary has confirmed.
+    const isSame = (node: string): boolean =>
+      !wasCut || (!!before.get(node) && before.get(node) === this.#histories.get(node));
+    if (this.#replicas.size + rivals.length === 0) return [...pipes.nodes].every(isSame);
     const wasAhead = this.#ahead.size > 0;
-    const acknowledged = await batches.waitForReplicas((node) => live.get(node)?.length ?? 0);
+    const acknowledged = await pipes.waitForReplicas((node) => live.get(node)?.length ?? 0);
     const kept = Array.from(acknowledged ?? [], async ([node, count]) => {
       const isAhead = (): boolean => count < (this.#replicas.get(node)?.size ?? 0);
       const isReplaced =
@@ -55,20 +66,19 @@ export class FailoverWatch {
       if (isReplaced) await this.#untilReplaced(node);
       if (isAhead()) this.#ahead.add(node);
       else this.#ahead.delete(node);
-      return !isReplaced && (named ?? node) === node;
+      return !isReplaced && (named ?? node) === node && isSame(node);
     });
-    const isKept = acknowledged !== null && (await Promise.all(kept)).every(Boolean);
+    const isKept =
+      acknowledged !== null && (await Promise.all(kept)).every(Boolean) && wasCut === pipes.hasLostConnection;
     this.mayHaveLostEarlier ||= wasAhead && !isKept;
     return isKept;
   }
 
   /** `live` has the replicas of each primary now. `named` is the primary that the Sentinels name, and `rivals` are the other primaries that they know. */
-  async #read() {
-    const { summary, nodes } = await retry(
-      () => this.#watched.redis.read({ isExact: true, maxAgeMs: READING_AGE_MS }),
-      WHILE_LATE,
-    );
+  #note({ summary, nodes }: RedisReading) {
     const answering = Object.values(nodes).filter(({ presence }) => presence === 'live');
+    const primaries = answering.filter(({ role }) => role === 'primary');
+    this.#histories = new Map(primaries.map(({ id, replicationId }) => [id, replicationId]));
     const live = Map.groupBy(
       answering.filter(({ primary }) => primary),
       ({ primary }) => primary!,
@@ -76,7 +86,7 @@ export class FailoverWatch {
     for (const [node, own] of live)
       this.#replicas.set(node, new Set([...(this.#replicas.get(node) ?? []), ...own.map(({ id }) => id)]));
     const named = summary.sentinel && summary.askedNode;
-    const rivals = answering.filter(({ id, role }) => named && role === 'primary' && id !== named).map(({ id }) => id);
+    const rivals = primaries.filter(({ id }) => named && id !== named).map(({ id }) => id);
     return { live, named, rivals };
   }
 
