@@ -23,6 +23,7 @@ const FLOORS = [
   'main/steps',
   'main/inventory',
   'main/backup',
+  'main/between',
   'main/fleet',
   'main/fleet/notifications',
   'main/fleet/alerts',

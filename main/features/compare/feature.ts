@@ -24,7 +24,7 @@ export const feature: Feature<typeof compareContract, Services<'fleet' | 'contex
       };
       const compare = async (): Promise<void> => {
         const [{ compareConnections }, here, other] = await Promise.all([
-          import('../../backup/between.ts'),
+          import('../../between/compare.ts'),
           open(profileId),
           open(otherId),
         ]);

@@ -4,16 +4,15 @@ import { z } from 'zod';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
+import { onMongoOf, type Side } from '../../../between/side.ts';
+import { hasDocument } from '../../../between/mongo/read-documents.ts';
 import {
   collectionPatterns,
   isCollectionChosen,
-  onMongoOf,
-  parseFilter,
   patternsInDatabase,
-  type Side,
   chooseCollections,
-  hasDocument,
-} from '../../../backup/between.ts';
+} from '../../../between/mongo/choose-collections.ts';
+import { parseFilter } from '../../../between/mongo/compare-collections.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { readCollectionTotals } from '../../../servers/mongo/collections/collection-totals.ts';

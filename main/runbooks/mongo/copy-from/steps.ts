@@ -6,22 +6,22 @@ import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { exactNamePattern } from '../../../../shared/name-patterns.ts';
 import { textsOf, type Wording } from '../../../../shared/text.ts';
 import {
-  copyCollectionFrom,
-  observeCutOver,
-  onMongoOf,
-  parseFilter,
-  placeCopies,
-  recordedCutOverRenames,
   registerRestoreId,
-  rollBackCutOver,
   shortRestoreId,
+  observeCutOver,
+  recordedCutOverRenames,
+  rollBackCutOver,
+} from '../../../backup/staging.ts';
+import { onMongoOf, type Side } from '../../../between/side.ts';
+import { hasDocument } from '../../../between/mongo/read-documents.ts';
+import {
+  placeCopies,
   stagedNamespaceOf,
   tryDefinitionOf,
-  type CopiedCollection,
-  type Side,
   type StagedCopy,
-  hasDocument,
-} from '../../../backup/between.ts';
+} from '../../../between/mongo/place-copies.ts';
+import { copyCollectionFrom, type CopiedCollection } from '../../../between/mongo/copy-collection.ts';
+import { parseFilter } from '../../../between/mongo/compare-collections.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { collectGarbageOverBudget } from '../../../kit/garbage.ts';

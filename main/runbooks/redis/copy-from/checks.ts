@@ -3,13 +3,8 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { sum } from '../../../../shared/backups/rto/restore-time.ts';
 import { textsOf } from '../../../../shared/text.ts';
-import {
-  keyPatternsOf,
-  sumOfEstimates,
-  surveyCopy,
-  type CopySurvey,
-  type DatabasePair,
-} from '../../../backup/between.ts';
+import { sumOfEstimates, surveyCopy, type CopySurvey } from '../../../between/redis/survey-copy.ts';
+import { keyPatternsOf, type DatabasePair } from '../../../between/redis/choose-keys.ts';
 import { deniedRestoreCommands } from '../../../servers/redis/bulk/write-limits.ts';
 import { check, runbookOffer, unprovenCheck } from '../../../steps/make-steps.ts';
 import { readOnce } from '../../../steps/shared-reading.ts';

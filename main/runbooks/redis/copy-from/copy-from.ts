@@ -5,13 +5,9 @@ import { parameter } from '../../../../shared/input/parameter-form.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import type { SuggestedRunbook } from '../../../../shared/model/run.ts';
 import { textsOf } from '../../../../shared/text.ts';
-import {
-  chosenDatabases,
-  keyPatternsOf,
-  noKeysError,
-  sumOfEstimates,
-  type KeysEstimate,
-} from '../../../backup/between.ts';
+import { sumOfEstimates, type KeysEstimate } from '../../../between/redis/survey-copy.ts';
+import { noKeysError } from '../../../between/redis/copy-keys.ts';
+import { chosenDatabases, keyPatternsOf } from '../../../between/redis/choose-keys.ts';
 import { runbookOffer } from '../../../steps/make-steps.ts';
 import { namingApplications } from '../../applications/affected-runbook.ts';
 import { LosingCopyParameter, rescueStoreOf } from '../../copies/rescue.ts';

@@ -3,17 +3,15 @@
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { RESCUED_OUTPUT } from '../../../../shared/model/runs/shown-run.ts';
 import { textsOf, wordingToText, type Text } from '../../../../shared/text.ts';
+import { sumOfEstimates } from '../../../between/redis/survey-copy.ts';
 import {
   chosenKeysToRescue,
   copyKeysFrom,
-  findChosenKeys,
-  keyPatternsOf,
-  readChosenDefinitions,
   removeKeysNotInSource,
-  sumOfEstimates,
   type CopiedKeys,
   type KeysCopy,
-} from '../../../backup/between.ts';
+} from '../../../between/redis/copy-keys.ts';
+import { findChosenKeys, keyPatternsOf, readChosenDefinitions } from '../../../between/redis/choose-keys.ts';
 import { createDefinitions, missingDefinitionsWords } from '../../../backup/redis-data.ts';
 import { discardUnfinishedRescue, takeRescueBackup } from '../../../backup/take.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';

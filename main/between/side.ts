@@ -1,11 +1,10 @@
 // One of the two connections of a comparison or a copy.
 
-import type { ComparedSystem } from '../../../shared/contract/compare.ts';
-import { appError, errorPart } from '../../kit/app-error.ts';
-import { withMongoErrors } from '../../servers/mongo/errors.ts';
-import type { ServerContext } from '../../steps/step.ts';
-import { matchServers } from '../ownership/identity.ts';
-import { readMongoIds, readRedisIds } from '../ownership/read-servers.ts';
+import type { ComparedSystem } from '../../shared/contract/compare.ts';
+import { appError, errorPart } from '../kit/app-error.ts';
+import { withMongoErrors } from '../servers/mongo/errors.ts';
+import type { ServerContext } from '../steps/step.ts';
+import { matchServers, readMongoIds, readRedisIds } from '../backup/identity.ts';
 
 export type Side = Pick<ServerContext, 'profile' | 'redis' | 'mongo'>;
 

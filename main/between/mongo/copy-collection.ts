@@ -2,26 +2,26 @@
 // of the target has confirmed.
 
 import type { Document, MongoClient } from 'mongodb';
-import { retry } from '../../../../shared/errors/retry.ts';
-import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
-import { appError } from '../../../kit/app-error.ts';
-import { freeChunk } from '../../../kit/garbage.ts';
-import { readCollectionTotals } from '../../../servers/mongo/collections/collection-totals.ts';
-import { collectionExpiryOf, enableCollectionTtl } from '../../../servers/mongo/collections/expiry.ts';
-import { changeCollectionLimits, exceededCappedLimits } from '../../../servers/mongo/collections/limits.ts';
+import { retry } from '../../../shared/errors/retry.ts';
+import { journalKey } from '../../../shared/model/runs/journal-key.ts';
+import { appError } from '../../kit/app-error.ts';
+import { freeChunk } from '../../kit/garbage.ts';
+import { readCollectionTotals } from '../../servers/mongo/collections/collection-totals.ts';
+import { collectionExpiryOf, enableCollectionTtl } from '../../servers/mongo/collections/expiry.ts';
+import { changeCollectionLimits, exceededCappedLimits } from '../../servers/mongo/collections/limits.ts';
 import {
   listCollections,
   readCollectionsByName,
   type ListedCollection,
-} from '../../../servers/mongo/collections/list-collections.ts';
-import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/names.ts';
-import { readSearchIndexSpecs } from '../../../servers/mongo/collections/search-indexes.ts';
-import { insertRawDocuments } from '../../../servers/mongo/raw/insert-raw.ts';
-import { DUPLICATE_KEY, refusalName, sendWrites } from '../../../servers/mongo/raw/write-commands.ts';
-import { afterElection, afterTransientError } from '../../../servers/mongo/transient-errors.ts';
-import type { RunContext } from '../../context.ts';
-import { buildIndexes, type IndexBuildFailures } from '../../../servers/mongo/collections/build-indexes.ts';
-import { createCollection, dropCollection } from '../../../servers/mongo/collections/create-and-drop.ts';
+} from '../../servers/mongo/collections/list-collections.ts';
+import { namespaceOf, type Namespace } from '../../servers/mongo/collections/names.ts';
+import { readSearchIndexSpecs } from '../../servers/mongo/collections/search-indexes.ts';
+import { insertRawDocuments } from '../../servers/mongo/raw/insert-raw.ts';
+import { DUPLICATE_KEY, refusalName, sendWrites } from '../../servers/mongo/raw/write-commands.ts';
+import { afterElection, afterTransientError } from '../../servers/mongo/transient-errors.ts';
+import type { RunContext } from '../../backup/context.ts';
+import { buildIndexes, type IndexBuildFailures } from '../../servers/mongo/collections/build-indexes.ts';
+import { createCollection, dropCollection } from '../../servers/mongo/collections/create-and-drop.ts';
 import { onMongoOf, type Side } from '../side.ts';
 import { idDocumentOf, readFound, readInIdOrder, type DocumentsBatch } from './read-documents.ts';
 

@@ -1,7 +1,7 @@
 // Whether two documents hold the same. Types count, so 1 and 1.0 differ. The order of fields does not count, nor which bits stand for NaN.
 
-import { buildBsonDocument, eachBsonField, type RawBsonField } from '../../../servers/mongo/raw/bson.ts';
-import { BSONType } from '../../../servers/mongo/values/documents.ts';
+import { buildBsonDocument, eachBsonField, type RawBsonField } from '../../servers/mongo/raw/bson.ts';
+import { BSONType } from '../../servers/mongo/values/documents.ts';
 import { MAX_FIELDS_NAMED } from '../findings.ts';
 
 const NOT_A_NUMBER = Buffer.from(Float64Array.of(Number.NaN).buffer);

@@ -7,8 +7,8 @@ import {
   type ComparisonRequest,
   type Difference,
   type DifferenceKind,
-} from '../../../shared/contract/compare.ts';
-import type { Wording } from '../../../shared/text.ts';
+} from '../../shared/contract/compare.ts';
+import type { Wording } from '../../shared/text.ts';
 
 export type Part = { -readonly [Name in keyof ComparedPart]: ComparedPart[Name] };
 export type DifferenceDetails = Pick<Difference, 'what' | 'name' | 'here' | 'other'> &

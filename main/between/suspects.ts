@@ -1,7 +1,7 @@
 // Reads again what differed, so that a write that has reached only one side is no difference. Memory is bounded: whoever adds a suspect
 // waits while too many are open.
 
-import { monotonicClock } from '../../kit/system-clock.ts';
+import { monotonicClock } from '../kit/system-clock.ts';
 
 /** A hash of each side's value, by which a later reading tells whether that side has changed. */
 export type Fingerprints = readonly [here: number, other: number];

@@ -1,15 +1,22 @@
 // Gives copied collections their names by the exchange of a restore. So `backup.cut-back` takes a copy back, and `backup.release` drops what it
 // has replaced.
 
-import { retry } from '../../../../shared/errors/retry.ts';
-import { readCollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
-import type { Namespace } from '../../../servers/mongo/collections/names.ts';
-import { createCollection, dropCollection } from '../../../servers/mongo/collections/create-and-drop.ts';
-import { afterElection } from '../../../servers/mongo/transient-errors.ts';
-import type { RunContext } from '../../context.ts';
-import { cutOverCollections, recordedCutOverRenames, saveRestoreRecord } from '../../mongo/in-place/cut-over.ts';
-import { viewDefinition, type CollectionIdentity } from '../../mongo/in-place/put-in-place.ts';
-import { preRestoreCollectionName, shortRestoreId, stagingCollectionName } from '../../mongo/in-place/restore-names.ts';
+import { retry } from '../../../shared/errors/retry.ts';
+import { readCollectionsByName } from '../../servers/mongo/collections/list-collections.ts';
+import type { Namespace } from '../../servers/mongo/collections/names.ts';
+import { createCollection, dropCollection } from '../../servers/mongo/collections/create-and-drop.ts';
+import { afterElection } from '../../servers/mongo/transient-errors.ts';
+import type { RunContext } from '../../backup/context.ts';
+import {
+  cutOverCollections,
+  recordedCutOverRenames,
+  saveRestoreRecord,
+  viewDefinition,
+  type CollectionIdentity,
+  preRestoreCollectionName,
+  shortRestoreId,
+  stagingCollectionName,
+} from '../../backup/staging.ts';
 import type { Side } from '../side.ts';
 import { readSourceCollection } from './copy-collection.ts';
 

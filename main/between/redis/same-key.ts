@@ -2,20 +2,23 @@
 
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import { printableBytes } from '../../../servers/redis/keys/key-name.ts';
-import type { StreamedBulkReply } from '../../../servers/redis/wire/stream-reply.ts';
-import { peekModuleItems } from '../../redis/definitions/module-items.ts';
-import { RdbCursor } from '../../../servers/redis/rdb/rdb-cursor.ts';
-import { decodeRedisModuleName, RDB_MODULE_TYPE } from '../../../servers/redis/rdb/rdb-grammar.ts';
-import { digestOfLongDump } from '../../redis/values/dump-digest.ts';
+import { printableBytes } from '../../servers/redis/keys/key-name.ts';
+import type { StreamedBulkReply } from '../../servers/redis/wire/stream-reply.ts';
 import {
+  peekModuleItems,
+  digestOfLongDump,
   differentMembers,
   DUMP_PAYLOAD_FOOTER_BYTES,
   fieldExpiryMs,
   redisKindOfRdbType,
   RedisValue,
-} from '../../redis/values/redis-value.ts';
-import { expiryText, memberText, orderedParts, redisValueText } from '../../redis/values/value-text.ts';
+  expiryText,
+  memberText,
+  orderedParts,
+  redisValueText,
+} from '../../backup/redis-data.ts';
+import { RdbCursor } from '../../servers/redis/rdb/rdb-cursor.ts';
+import { decodeRedisModuleName, RDB_MODULE_TYPE } from '../../servers/redis/rdb/rdb-grammar.ts';
 import { MAX_FIELDS_NAMED, type DifferenceDetails } from '../findings.ts';
 
 /** What is kept of a value that is too large to hold. */

@@ -1,19 +1,20 @@
 // Which keys, databases and definitions a comparison or a copy is about.
 
-import type { ComparisonRequest } from '../../../../shared/contract/compare.ts';
-import type { Wording } from '../../../../shared/text.ts';
-import { splitKeyFamilies } from '../../../../shared/views/redis/stale-caches.ts';
-import { errorPart } from '../../../kit/app-error.ts';
-import type { KeyWalk } from '../../../servers/redis/bulk/key-walk.ts';
-import { compileKeyPattern, keyPatternToBytes, type KeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
+import type { ComparisonRequest } from '../../../shared/contract/compare.ts';
+import type { Wording } from '../../../shared/text.ts';
+import { splitKeyFamilies } from '../../../shared/views/redis/stale-caches.ts';
+import { errorPart } from '../../kit/app-error.ts';
+import type { KeyWalk } from '../../servers/redis/bulk/key-walk.ts';
+import { compileKeyPattern, keyPatternToBytes, type KeyPattern } from '../../servers/redis/keys/key-pattern.ts';
 import {
   definitionBytes,
   definitionLabel,
   distinctDefinitions,
   type RedisDefinition,
-} from '../../redis/definitions/definition.ts';
-import { listLibraries } from '../../redis/definitions/libraries.ts';
-import { describeSearchIndexes, readCompactionRules } from '../../redis/definitions/on-server.ts';
+  listLibraries,
+  describeSearchIndexes,
+  readCompactionRules,
+} from '../../backup/redis-data.ts';
 import type { Side } from '../side.ts';
 
 /** A database of one connection, and the one that stands for it on the other. */

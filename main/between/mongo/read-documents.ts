@@ -1,19 +1,19 @@
 // Reads documents as the server's own bytes. A reading outlasts an election.
 
 import { type Document, type MongoClient, MongoServerError } from 'mongodb';
-import { retry } from '../../../../shared/errors/retry.ts';
-import { isError } from '../../../../shared/errors/kinds.ts';
-import type { Namespace } from '../../../servers/mongo/collections/names.ts';
-import { buildBsonDocument, eachBsonDocument, lastBsonDocument } from '../../../servers/mongo/raw/bson.ts';
+import { retry } from '../../../shared/errors/retry.ts';
+import { isError } from '../../../shared/errors/kinds.ts';
+import type { Namespace } from '../../servers/mongo/collections/names.ts';
+import { buildBsonDocument, eachBsonDocument, lastBsonDocument } from '../../servers/mongo/raw/bson.ts';
 import {
   batchSizeOf,
   readRawCursorBatches,
   type RawBsonBatch,
   readRawCursorDocuments,
-} from '../../../servers/mongo/raw/raw-batches.ts';
-import { afterTransientError, isTransientMongoError } from '../../../servers/mongo/transient-errors.ts';
-import { rawBsonDocument } from '../../../servers/mongo/values/documents.ts';
-import { requireDocumentId } from '../../../servers/mongo/raw/id-order.ts';
+} from '../../servers/mongo/raw/raw-batches.ts';
+import { afterTransientError, isTransientMongoError } from '../../servers/mongo/transient-errors.ts';
+import { rawBsonDocument } from '../../servers/mongo/values/documents.ts';
+import { requireDocumentId } from '../../servers/mongo/raw/id-order.ts';
 import { onMongoOf, type Side } from '../side.ts';
 
 const CURSOR_NOT_FOUND = 43;

@@ -1,19 +1,19 @@
 // Chooses collections by their names, and knows whether the user sees all that a pattern may match.
 
-import { retry } from '../../../../shared/errors/retry.ts';
-import { matchesWildcard, splitCommaList } from '../../../../shared/name-patterns.ts';
-import type { Wording } from '../../../../shared/text.ts';
-import { appError, errorPart } from '../../../kit/app-error.ts';
+import { retry } from '../../../shared/errors/retry.ts';
+import { matchesWildcard, splitCommaList } from '../../../shared/name-patterns.ts';
+import type { Wording } from '../../../shared/text.ts';
+import { appError, errorPart } from '../../kit/app-error.ts';
 import {
   listCollections,
   listDatabases,
   userCollectionFilter,
   type ListedCollection,
-} from '../../../servers/mongo/collections/list-collections.ts';
-import { namespaceOf, parseNamespace, type Namespace } from '../../../servers/mongo/collections/names.ts';
-import { readInternalNamespaces } from '../../../servers/mongo/own-names.ts';
-import { afterTransientError } from '../../../servers/mongo/transient-errors.ts';
-import { seesAllDatabases } from '../../../servers/mongo/user-privileges.ts';
+} from '../../servers/mongo/collections/list-collections.ts';
+import { namespaceOf, parseNamespace, type Namespace } from '../../servers/mongo/collections/names.ts';
+import { readInternalNamespaces } from '../../servers/mongo/own-names.ts';
+import { afterTransientError } from '../../servers/mongo/transient-errors.ts';
+import { seesAllDatabases } from '../../servers/mongo/user-privileges.ts';
 import { onMongoOf, type Side } from '../side.ts';
 
 /** A word without a dot is a database. */

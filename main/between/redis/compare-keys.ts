@@ -1,24 +1,24 @@
 // Compares the keys of two deployments. It scans this side and reads each key on both, and then scans the other side for keys that this one
 // lacks. So the topologies need not be alike, and no list of all keys is held.
 
-import type { ComparisonRequest } from '../../../../shared/contract/compare.ts';
-import { limits } from '../../../../shared/limits.ts';
-import { appError, errorPart } from '../../../kit/app-error.ts';
-import { mapConcurrently } from '../../../kit/at-once.ts';
-import { trackBufferBytesForGc } from '../../../kit/garbage.ts';
-import { printableBytes } from '../../../servers/redis/keys/key-name.ts';
-import { walkingKeys, type KeyWalk } from '../../../servers/redis/bulk/key-walk.ts';
-import { batchesBySize, type LargeStoredKey } from '../../../servers/redis/bulk/node-reader.ts';
-import { ScanDeduplicator } from '../../../servers/redis/bulk/recent-keys.ts';
-import { readDatabaseLimit } from '../../../servers/redis/bulk/write-limits.ts';
+import type { ComparisonRequest } from '../../../shared/contract/compare.ts';
+import { limits } from '../../../shared/limits.ts';
+import { appError, errorPart } from '../../kit/app-error.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
+import { trackBufferBytesForGc } from '../../kit/garbage.ts';
+import { printableBytes } from '../../servers/redis/keys/key-name.ts';
+import { walkingKeys, type KeyWalk } from '../../servers/redis/bulk/key-walk.ts';
+import { batchesBySize, type LargeStoredKey } from '../../servers/redis/bulk/node-reader.ts';
+import { ScanDeduplicator } from '../../servers/redis/bulk/recent-keys.ts';
+import { readDatabaseLimit } from '../../servers/redis/bulk/write-limits.ts';
 import {
   definitionBytes,
   definitionId,
   definitionLabel,
   type RedisDefinition,
-} from '../../redis/definitions/definition.ts';
-import { getOrCreateKeyFamily } from '../../redis/restore/keys.ts';
-import { monotonicClock } from '../../../kit/system-clock.ts';
+  getOrCreateKeyFamily,
+} from '../../backup/redis-data.ts';
+import { monotonicClock } from '../../kit/system-clock.ts';
 import { differenceKindOf, type CompareOptions, type Part } from '../findings.ts';
 import type { Side } from '../side.ts';
 import { Suspects, type Reread } from '../suspects.ts';

@@ -1,12 +1,12 @@
 // What the plan of a copy of keys reads on both sides: how many keys come, how many are there, and how much memory they need.
 
-import { sum } from '../../../../shared/backups/rto/restore-time.ts';
-import type { RedisNode } from '../../../../shared/model/redis.ts';
-import { walkingKeys, type KeyWalk } from '../../../servers/redis/bulk/key-walk.ts';
-import { readFreeMemory, RESERVED_MEMORY_SHARE } from '../../../servers/redis/bulk/memory-budget.ts';
-import { readDatabaseLimit } from '../../../servers/redis/bulk/write-limits.ts';
-import type { KeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
-import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
+import { sum } from '../../../shared/backups/rto/restore-time.ts';
+import type { RedisNode } from '../../../shared/model/redis.ts';
+import { walkingKeys, type KeyWalk } from '../../servers/redis/bulk/key-walk.ts';
+import { readFreeMemory, RESERVED_MEMORY_SHARE } from '../../servers/redis/bulk/memory-budget.ts';
+import { readDatabaseLimit } from '../../servers/redis/bulk/write-limits.ts';
+import type { KeyPattern } from '../../servers/redis/keys/key-pattern.ts';
+import type { RedisAccess } from '../../servers/redis/redis-access.ts';
 import { keysMatching, KeySelection, type DatabasePair } from './choose-keys.ts';
 
 export interface KeysEstimate {

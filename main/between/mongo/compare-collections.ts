@@ -1,25 +1,25 @@
 // Compares the collections of two deployments: which exist, their options and indexes, and their documents. A view is its definition.
 
 import type { Document } from 'mongodb';
-import type { ComparisonRequest } from '../../../../shared/contract/compare.ts';
-import type { Wording } from '../../../../shared/text.ts';
-import { AppError } from '../../../../shared/errors.ts';
-import { mapConcurrently } from '../../../kit/at-once.ts';
-import { monotonicClock } from '../../../kit/system-clock.ts';
-import { errorPart, errorWordingWithHint } from '../../../kit/app-error.ts';
-import { evidenceOf } from '../../../kit/evidence.ts';
-import { isOutageError } from '../../../servers/connect/server-error.ts';
-import type { ListedCollection } from '../../../servers/mongo/collections/list-collections.ts';
+import type { ComparisonRequest } from '../../../shared/contract/compare.ts';
+import type { Wording } from '../../../shared/text.ts';
+import { AppError } from '../../../shared/errors.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
+import { monotonicClock } from '../../kit/system-clock.ts';
+import { errorPart, errorWordingWithHint } from '../../kit/app-error.ts';
+import { evidenceOf } from '../../kit/evidence.ts';
+import { isOutageError } from '../../servers/connect/server-error.ts';
+import type { ListedCollection } from '../../servers/mongo/collections/list-collections.ts';
 import {
   comparableIndexes,
   diffCollectionMetadata,
   isIdOrClusteredIndex,
   withoutIcuVersion,
-} from '../../../servers/mongo/collections/metadata.ts';
-import { namespaceOf, parseNamespace } from '../../../servers/mongo/collections/names.ts';
-import { documentEntries, encodeDocument } from '../../../servers/mongo/values/documents.ts';
-import { parseDocument, withTimeOfNow } from '../../../servers/mongo/values/parse.ts';
-import { formatMongoshIndented } from '../../../servers/mongo/values/print.ts';
+} from '../../servers/mongo/collections/metadata.ts';
+import { namespaceOf, parseNamespace } from '../../servers/mongo/collections/names.ts';
+import { documentEntries, encodeDocument } from '../../servers/mongo/values/documents.ts';
+import { parseDocument, withTimeOfNow } from '../../servers/mongo/values/parse.ts';
+import { formatMongoshIndented } from '../../servers/mongo/values/print.ts';
 import { differenceKindOf, type CompareOptions, type DifferenceDetails } from '../findings.ts';
 import { onMongoOf, type Side } from '../side.ts';
 import { Suspects } from '../suspects.ts';

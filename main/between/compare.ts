@@ -1,9 +1,9 @@
 // Compares the live data of two connections. It only reads, on the primaries.
 
-import type { ComparedSystem, Comparison, ComparisonRequest } from '../../../shared/contract/compare.ts';
-import { appError } from '../../kit/app-error.ts';
-import { mapConcurrently } from '../../kit/at-once.ts';
-import { collectGarbageOverBudget } from '../../kit/garbage.ts';
+import type { ComparedSystem, Comparison, ComparisonRequest } from '../../shared/contract/compare.ts';
+import { appError } from '../kit/app-error.ts';
+import { mapConcurrently } from '../kit/at-once.ts';
+import { collectGarbageOverBudget } from '../kit/garbage.ts';
 import { Findings, type KeptKeys } from './findings.ts';
 import { compareCollections } from './mongo/compare-collections.ts';
 import { compareKeys } from './redis/compare-keys.ts';

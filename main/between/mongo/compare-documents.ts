@@ -4,20 +4,15 @@
 import { hash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import type { Document } from 'mongodb';
-import { retry } from '../../../../shared/errors/retry.ts';
-import { limits } from '../../../../shared/limits.ts';
-import { expiresAtMs, ttlRulesOf } from '../../../servers/mongo/collections/expiry.ts';
-import type { ListedCollection } from '../../../servers/mongo/collections/list-collections.ts';
-import {
-  buildBsonDocument,
-  eachBsonField,
-  parseBsonFields,
-  type RawBsonField,
-} from '../../../servers/mongo/raw/bson.ts';
-import { afterTransientError } from '../../../servers/mongo/transient-errors.ts';
-import { documentEntries, rawBsonDocument, rawBsonValue } from '../../../servers/mongo/values/documents.ts';
-import { formatMongosh, formatMongoshIndented } from '../../../servers/mongo/values/print.ts';
-import { compareDocumentIds, requireDocumentId } from '../../../servers/mongo/raw/id-order.ts';
+import { retry } from '../../../shared/errors/retry.ts';
+import { limits } from '../../../shared/limits.ts';
+import { expiresAtMs, ttlRulesOf } from '../../servers/mongo/collections/expiry.ts';
+import type { ListedCollection } from '../../servers/mongo/collections/list-collections.ts';
+import { buildBsonDocument, eachBsonField, parseBsonFields, type RawBsonField } from '../../servers/mongo/raw/bson.ts';
+import { afterTransientError } from '../../servers/mongo/transient-errors.ts';
+import { documentEntries, rawBsonDocument, rawBsonValue } from '../../servers/mongo/values/documents.ts';
+import { formatMongosh, formatMongoshIndented } from '../../servers/mongo/values/print.ts';
+import { compareDocumentIds, requireDocumentId } from '../../servers/mongo/raw/id-order.ts';
 import { differenceKindOf, type CompareOptions, type Part } from '../findings.ts';
 import { onMongoOf, type Side } from '../side.ts';
 import type { Reread, Suspects } from '../suspects.ts';

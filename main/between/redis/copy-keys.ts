@@ -1,29 +1,29 @@
 // Copies keys from another deployment by SCAN, DUMP and RESTORE. After a break the scan resumes at the last cursor up to which the target
 // has answered, unless a primary of either side has been replaced since.
 
-import { formatAddress } from '../../../../shared/address.ts';
-import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
-import { appError } from '../../../kit/app-error.ts';
-import type { Read } from '../../../kit/evidence.ts';
-import { trackBufferBytesForGc } from '../../../kit/garbage.ts';
-import { walkingKeys, type KeyWalk } from '../../../servers/redis/bulk/key-walk.ts';
-import { KeyWriter, writingKeys } from '../../../servers/redis/bulk/key-writer.ts';
-import type { KeyWrites, StreamedValue } from '../../../servers/redis/bulk/key-writes.ts';
-import { batchesBySize, type LargeStoredKey } from '../../../servers/redis/bulk/node-reader.ts';
+import { formatAddress } from '../../../shared/address.ts';
+import { journalKey } from '../../../shared/model/runs/journal-key.ts';
+import { appError } from '../../kit/app-error.ts';
+import type { Read } from '../../kit/evidence.ts';
+import { trackBufferBytesForGc } from '../../kit/garbage.ts';
+import { walkingKeys, type KeyWalk } from '../../servers/redis/bulk/key-walk.ts';
+import { KeyWriter, writingKeys } from '../../servers/redis/bulk/key-writer.ts';
+import type { KeyWrites, StreamedValue } from '../../servers/redis/bulk/key-writes.ts';
+import { batchesBySize, type LargeStoredKey } from '../../servers/redis/bulk/node-reader.ts';
 import {
   countRemoved,
   refusedKeyError,
   RefusedKeys,
   type OnWritten,
   type RefusedKeyCount,
-} from '../../../servers/redis/bulk/refused-keys.ts';
-import { readTargetRdbFormat } from '../../../servers/redis/bulk/write-limits.ts';
-import { nullIfCommandRefused } from '../../../servers/redis/errors.ts';
-import { decodeDumpPayload, DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../../servers/redis/rdb/restore-payload.ts';
-import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
-import type { RunContext } from '../../context.ts';
-import { valueParts, versionOfDumpedType } from '../../redis/values/dump-digest.ts';
-import type { RescueSource } from '../../take/rescue-backup.ts';
+} from '../../servers/redis/bulk/refused-keys.ts';
+import { readTargetRdbFormat } from '../../servers/redis/bulk/write-limits.ts';
+import { nullIfCommandRefused } from '../../servers/redis/errors.ts';
+import { decodeDumpPayload, DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../servers/redis/rdb/restore-payload.ts';
+import type { RedisAccess } from '../../servers/redis/redis-access.ts';
+import type { RunContext } from '../../backup/context.ts';
+import { valueParts, versionOfDumpedType } from '../../backup/redis-data.ts';
+import type { RescueSource } from '../../backup/take.ts';
 import type { Side } from '../side.ts';
 import { findChosenKeys, keyPatternsOf, keysMatching, type DatabasePair } from './choose-keys.ts';
 
