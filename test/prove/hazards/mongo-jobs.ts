@@ -15,7 +15,8 @@ type MongoScene = Scene<MongoSite>;
 
 /** With a kilobyte each, they take every job several batches. */
 const ORDERS = 5000;
-const LARGEST_BYTES = 16 * 1024 * 1024;
+/** The driver inserts none of exactly 16 MiB. */
+const LARGEST_BYTES = 16 * 1024 * 1024 - 1;
 const SELECTED = /^shop\.(orders|users) /;
 
 const documentOf = (side: Side, _id: number) => ({
