@@ -1,6 +1,7 @@
 // Slots move while clients write: no acknowledged write is lost, no old value returns, and no slot stays open, whatever happens meanwhile.
 
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import {
   areNodeTimeoutsRaised,
@@ -40,6 +41,29 @@ async function assertClosed(bench: Bench): Promise<void> {
     return summary.state === 'ok' && Object.values(nodes).every(({ open }) => open.length === 0);
   });
 }
+
+test('a key above a size limit of the receiver stops a move with no slot open, and one that shrinks on its way moves', async () => {
+  const { client, bench } = await clusterWithKeys(500, { ...STEADY_CLUSTER, replicasPerPrimary: 0 });
+  const [, second] = await primariesOf(bench);
+  const slot = slotOfKey('{b}');
+  const limit = (setting: string, value: string) =>
+    bench.context.redis!.command(second!.id, ['CONFIG', 'SET', setting, value]);
+  const move = () => bench.run('redis.move-slots', { slots: `${slot - 200}-${slot + 10}`, to: second!.id });
+  await client.set('{b}:small', 'value');
+  await client.set('{b}:large', randomBytes(3_000_000));
+  for (const setting of ['proto-max-bulk-len', 'client-query-buffer-limit']) {
+    await limit(setting, '1mb');
+    const { error } = (await move()).run;
+    assert.equal(error?.id, 'redis.key-above-limit');
+    assert.ok(error.hint?.includes(setting));
+    await assertClosed(bench);
+    await limit(setting, '512mb');
+  }
+  await limit('proto-max-bulk-len', '1mb');
+  await client.set('{b}:large', Buffer.alloc(3_000_000));
+  assertEveryStepDone(await move());
+  assert.deepEqual([await client.strlen('{b}:large'), await client.get('{b}:small')], [3_000_000, 'value']);
+});
 
 test('slots go to another primary while clients write, also where a replica is dead', async () => {
   const { cluster, client, bench, ports } = await clusterWithKeys(5000);

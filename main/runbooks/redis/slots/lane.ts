@@ -5,6 +5,7 @@
 
 import type { Clock } from '../../../../shared/clock.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { readSizeLimits } from '../../../servers/redis/bulk/write-limits.ts';
 import { toRedisError } from '../../../servers/redis/errors.ts';
 import { databasesOfNode } from '../../../servers/redis/keys/databases.ts';
 import type { RedisCommandPipe, RedisAccess, RedisCommand } from '../../../servers/redis/redis-access.ts';
@@ -14,6 +15,7 @@ import { SlotHandover, sendAllExpectingOk, clusterSetslotCommand } from './hando
 import type { HandoverWatch } from './safety/handover-watch.ts';
 import { migrateKeys, type ConnectedMigrationRoute, type SlotMigrationRoute } from './migrate-keys.ts';
 import { migrateSlotsAtomically } from './native/move.ts';
+import type { KeyBatch } from './pace.ts';
 import type { MigrationNodePair } from './pairs.ts';
 import { createReplicaSyncWaiter } from './receiver-copy.ts';
 import type { RescueKeys } from './safety/rescue-keys.ts';
@@ -95,7 +97,8 @@ export async function migrateSlotsForPair(
   const mayEvict = options.evicting?.includes(to.id) ?? false;
   const room = await createMigrationMemoryGuard(redis, { ...ends, replicas: replicas.map(({ id }) => id), mayEvict });
   const onHandedOver = (group: readonly number[]): void => options.handovers.add(from, group);
-  const route: SlotMigrationRoute = { ...ends, address, room, onMoved, rescueKeys, onHandedOver };
+  const sizes = await readSizeLimits(redis, [to.id]);
+  const route: SlotMigrationRoute = { ...ends, address, room, sizes, onMoved, rescueKeys, onHandedOver };
   if (!isOpen && (await migrateSlotsAtomically(route, slots, options))) return options.onGroup();
   const silenceMs = options.staying === null ? SILENCE_OF_LARGE_MS : SILENCE_MS;
   const counts = await countKeysInSlots(redis, from.id, slots);
@@ -114,7 +117,8 @@ export async function migrateSlotsForPair(
   try {
     const { source } = await routeIn(0);
     const target = await opened(redis.openPipe(to.id, { silenceMs }));
-    const reader = await opened(SlotKeyReader.open(redis, from.id, { silenceMs, isExact: room.isTight }));
+    const isExact = room.isTight || sizes.valueBytes < LARGE_KEY_THRESHOLD_BYTES;
+    const reader = await opened(SlotKeyReader.open(redis, from.id, { silenceMs, isExact }));
     const handover = new SlotHandover(route, target);
     const lane: Lane = { ...route, source, target, reader, signal, routeIn, handover, sentAtMs: performance.now() };
     for (const group of batchSlotsByKeyCount(slots, counts)) {
@@ -145,7 +149,7 @@ async function moveGroup(
 ): Promise<void> {
   await openSlots(lane, { from, to, slots });
   lane.reader.pace.rested((performance.now() - lane.sentAtMs) * FREE_SHARE);
-  for (let found = first; found.length > 0;) {
+  for (let found = await sendOversized(lane, first); found.length > 0;) {
     for (const [database, own] of Map.groupBy(found, (each) => each.database))
       await migrateKeys(
         await lane.routeIn(database),
@@ -162,6 +166,18 @@ async function moveGroup(
   await lane.handover.give(slots).finally(() => lane.onHandedOver(slots));
   // After its last slot it may be a replica already.
   await tell(lane, 'from', slots, 'NODE', to.id).catch(() => undefined);
+}
+
+/**
+ * Sends the keys that the receiver may refuse for their size, and returns the others. Only a try tells, because a value travels compressed.
+ * They go first: a slot that no key has left can be closed again.
+ */
+async function sendOversized(lane: Lane, found: readonly SlotKeys[]): Promise<readonly SlotKeys[]> {
+  const fits = ({ bytes }: KeyBatch[number]): boolean => bytes <= lane.sizes.valueBytes;
+  if (found.every(({ keys }) => keys.every(fits))) return found;
+  for (const { database, keys } of found)
+    for (const key of keys) if (!fits(key)) await migrateKeys(await lane.routeIn(database), [[key]], lane.reader.pace);
+  return found.map((each) => ({ ...each, keys: each.keys.filter(fits) }));
 }
 
 function keepLarge(ends: readonly NodeSlotView[], found: readonly SlotKeys[], staying: Map<number, LargeKey>): void {

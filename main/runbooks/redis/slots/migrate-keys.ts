@@ -5,6 +5,8 @@ import { formatAddress } from '../../../../shared/address.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { settingsToRaise, type SizeLimits } from '../../../servers/redis/bulk/write-limits.ts';
+import { printableBytes } from '../../../servers/redis/keys/key-name.ts';
 import { toRedisError } from '../../../servers/redis/errors.ts';
 import type { RedisCommandPipe, RedisAccess, RedisEndpoint } from '../../../servers/redis/redis-access.ts';
 import type { KeyMigrationThrottle, KeyBatch } from './pace.ts';
@@ -19,6 +21,7 @@ const MIN_BYTES_PER_MS = 5000;
 /** After such a silence clients get this many times as long, up to so much. */
 const REST_AFTER_SILENCE = 4;
 const LONGEST_REST_MS = 10_000;
+const SHOWN_BYTES = 120;
 
 export interface SlotMigrationRoute {
   readonly redis: RedisAccess;
@@ -28,6 +31,8 @@ export interface SlotMigrationRoute {
   /** Where `from` reaches `to`: it makes the connection, not the console. */
   readonly address: RedisEndpoint;
   readonly room: MigrationMemoryGuard;
+  /** Of `to`. */
+  readonly sizes: SizeLimits;
   /** Says how many more keys have arrived, and what they take; null: nobody has looked. */
   onMoved(keys: number, bytes: number | null): void;
   /** Saves the receiver's copies of keys that differ between the nodes. The owner's values replace them, because clients see only those. */
@@ -76,12 +81,12 @@ export async function migrateKeys(
 
 /** Sends a batch of which the receiver has some keys already. Returns those whose copies differ, which have not moved. */
 async function sendOneByOne(route: ConnectedMigrationRoute, keys: KeyBatch, first: string): Promise<KeyBatch> {
-  if (!/BUSYKEY/.test(first)) throw refused(route, first);
+  if (!/BUSYKEY/.test(first)) throw refused(route, first, keys);
   const differing: KeyBatch[number][] = [];
   for (const each of keys) {
     const [fault = null] = await send(route, [[each]]);
     if (fault === null) continue;
-    if (!/BUSYKEY/.test(fault)) throw refused(route, fault);
+    if (!/BUSYKEY/.test(fault)) throw refused(route, fault, [each]);
     if (await isKeyEqualOnBothNodes(route, each.key)) await replace(route, each);
     else differing.push(each);
   }
@@ -90,7 +95,7 @@ async function sendOneByOne(route: ConnectedMigrationRoute, keys: KeyBatch, firs
 
 async function replace(route: ConnectedMigrationRoute, key: KeyBatch[number]): Promise<void> {
   const [fault = null] = await send(route, [[key]], ['REPLACE']);
-  if (fault !== null) throw refused(route, fault);
+  if (fault !== null) throw refused(route, fault, [key]);
 }
 
 /** `from` owns the slot; `to` is importing it. */
@@ -129,7 +134,16 @@ async function send(
 }
 
 /** After a lost answer (IOERR) the key is on its old place or on both, never nowhere. */
-function refused({ redis, from, to }: SlotMigrationRoute, fault: string): AppError {
+function refused({ redis, from, to, sizes }: SlotMigrationRoute, fault: string, keys: KeyBatch): AppError {
+  // A receiver closes the connection at a value above its limits, which the owner reports like a broken link.
+  const large = keys.find(({ bytes }) => bytes > sizes.valueBytes);
+  if (large !== undefined && /IOERR|Protocol error/.test(fault))
+    return appError('limited', 'redis.key-above-limit', {
+      to: formatAddress(redis.endpoint(to)),
+      key: printableBytes(large.key, SHOWN_BYTES),
+      bytes: large.bytes,
+      settings: settingsToRaise(sizes, large.bytes).join(', '),
+    });
   if (/OOM|maxmemory/.test(fault))
     return appError('limited', 'redis.no-room-for-keys', { to: formatAddress(redis.endpoint(to)) });
   const [, ofReceiver] = /replied with error: (.*)/.exec(fault) ?? [];
