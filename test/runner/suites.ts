@@ -35,7 +35,7 @@ export function testFilesOf(suite: Suite): string[] {
  */
 const JOB_PATTERNS = {
   recovery: /^main\/backup\/|^test\/integration\/(?:backup|restore|revert|continuous)\/|\/proofs-recovery-/,
-  core: /\/(?:cli|cli-runs|redis-slots|stray-keys|behaviours|ssh-tunnel|recorder|readme|first-hour|redis-insight|alerts|harm-check|lease|runbook-files|incident|edge|lag-suspects|loading|install|roadmap|scorecard|redis-ask|class-lab|proofs-core)\.full\./,
+  core: /\/(?:cli|cli-runs|redis-slots|stray-keys|behaviours|ssh-tunnel|recorder|readme|first-hour|redis-insight|alerts|harm-check|lease|runbook-files|incident|edge|lag-suspects|loading|install|roadmap|scorecard|redis-ask|class-lab|key-guards|proofs-core)\.full\./,
   proofs: /\/proofs-/,
   stories: /\.spec\.ts$/,
   systems: /^/,

@@ -28,3 +28,36 @@ async function resume(orderId: number): Promise<number> {
 test('a resumed revert goes on at its checkpoint, and begins again if the keys have another order', async () => {
   assert.deepEqual([await resume(0), await resume(2)], [1, 3]);
 });
+
+test('a key that had to wait is written before the queues that may refer to it', async () => {
+  const subjects = ['jobs', 'queue'].map((name, index) => {
+    const changes = [{ before: 'old', after: null, position: 1 }];
+    return { number: index + 1, container: 'db0', id: Buffer.from(name), changes };
+  });
+  const mistake = {
+    size: 2,
+    firstPartSize: 1,
+    isStreamComplete: true,
+    catchUp: async () => 0,
+    touchesOf: () => new Map(),
+    batchAfter: async (after: number) => subjects.slice(after, after + 1),
+  };
+  const sent: string[] = [];
+  const live = {
+    model: { merge: () => ({ result: 'old', conflicts: [] }), isSame: (a: unknown, b: unknown) => a === b },
+    read: async (asked: readonly unknown[]) => asked.map(() => null),
+    write: async ([{ subject }]: readonly [{ subject: { id: Buffer } }]) => [
+      sent.push(String(subject.id)) === 1 ? { reason: 'WriteConflict', mayPass: true } : 'written',
+    ],
+  };
+  await revertChangeSet(mistake as never, live as never, {
+    log: { pagesAfter: () => [], lastPage: async () => 0, saveEdits: async () => ({ remove() {} }) } as never,
+    from: INITIAL_REVERT_CHECKPOINT,
+    oldWins: false,
+    batchSize: Infinity,
+    familyOf: () => '*',
+    beforeBatch: async () => undefined,
+    onCheckpoint: async () => undefined,
+  });
+  assert.deepEqual(sent, ['jobs', 'jobs', 'queue']);
+});

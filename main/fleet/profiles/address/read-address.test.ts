@@ -261,11 +261,19 @@ test('nothing but an AppError comes of nonsense', async () => {
   await Promise.all(tries);
 });
 
+test('an address names a database only if it has a number, which may be 0', async () => {
+  const addresses = ['redis://a', 'redis://a/', 'redis://a/0', 'redis://a?db=0', 'redis-sentinel://a#shop'];
+  const databases = await Promise.all(
+    addresses.map(async (each) => (await parseConnectionString(each)).redis?.database),
+  );
+  assert.deepEqual(databases, [undefined, undefined, 0, 0, undefined]);
+});
+
 test('an address of Sentinels, as Lettuce and others write it', async () => {
-  const expected = { seeds: ['a:26379', 'b:5000'], sentinel: { master: 'shop' } };
+  const expected = { seeds: ['a:26379', 'b:5000'], sentinel: { master: 'shop' }, database: 0 };
   for (const address of [
     'redis-sentinel://:p%40ss@a,b:5000/0?sentinelMasterId=shop',
-    'redis-sentinel://:p%40ss@a,b:5000#shop',
+    'redis-sentinel://:p%40ss@a,b:5000/0#shop',
     'redis+sentinel://:p%40ss@a:26379,b:5000/shop/0',
   ])
     assert.deepEqual(await parseConnectionString(address), { redis: expected, password: 'p@ss', unused: [] }, address);

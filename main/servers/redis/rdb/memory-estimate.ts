@@ -16,7 +16,7 @@ interface Layout {
 }
 
 const PACKED: Layout = { head: ['string'] };
-const STREAM: Layout = { entry: ['string', 'string'], entryBytes: 64 };
+const STREAM: Layout = { entry: ['string', 'string'], entryBytes: 600 };
 const VALKEY_HASH: Layout = { entry: ['string', 'string', 'eight-bytes'], entryBytes: 96 };
 /** By RDB type. */
 const LAYOUTS: Readonly<Record<number, Layout>> = {
