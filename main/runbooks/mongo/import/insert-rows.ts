@@ -34,9 +34,13 @@ export async function insertImportRows(
 
   async function insert({ array, rows, rejected, readBytes }: ImportBatch, rowsBefore: number): Promise<void> {
     const bytes = data.isResumable ? withRowIds(array, idPrefix, rowsBefore) : array;
-    const documents: Buffer[] = [];
-    eachBsonDocument(bytes, (from, to) => documents.push(bytes.subarray(from, to)));
-    const { refused } = await writeDocuments(context, data, 'insert', Buffer.concat(documents));
+    const documents = Buffer.from(bytes);
+    let length = 0;
+    eachBsonDocument(bytes, (from, to) => {
+      documents.copyWithin(length, from, to);
+      length += to - from;
+    });
+    const { refused } = await writeDocuments(context, data, 'insert', documents.subarray(0, length));
     // An earlier try may have sent this batch, and lost only the reply.
     const mayBeStored = earlierPrefix !== undefined && rowsBefore <= rowsDone && refused.length > 0;
     const stored = mayBeStored ? await findStoredRows(context, data, bytes) : new Set<number>();
