@@ -15,6 +15,10 @@ export interface InventoryOptions extends Partial<
 /** Most workers that poll do so at least once a second. */
 const WATCH_MS = 1500;
 
+/** The one database that is looked at, if any. Addresses end in `/0` by habit, and a worker in another database must not go unseen. */
+export const inventoryDatabaseOf = ({ redis }: ServerContext['profile']): number | undefined =>
+  redis?.database || undefined;
+
 /** A server that does not answer, and a command that is refused, are named in the result. Rejects if no server of a system answers. */
 export async function readInventory(
   { profile, redis, mongo, clock, signal, dataMarks }: ServerContext,
@@ -24,7 +28,9 @@ export async function readInventory(
   const read = await Promise.all([
     redis &&
       systems.includes('redis') &&
-      import('./redis.ts').then((own) => own.readRedisInventory(redis, systemClock, profile.redis?.database, request)),
+      import('./redis.ts').then((own) =>
+        own.readRedisInventory(redis, systemClock, inventoryDatabaseOf(profile), request),
+      ),
     mongo && systems.includes('mongo') && import('./mongo.ts').then((own) => own.readMongoInventory(mongo, request)),
   ]);
   const parts = read.filter((part) => part !== null && part !== false);

@@ -6,7 +6,7 @@ import { groupCovers, type DataGroup } from '../../shared/model/apps/inventory.t
 import { isDataBearingPrimary } from '../../shared/model/redis.ts';
 import { databasesInUse } from '../servers/redis/keys/databases.ts';
 import type { ServerContext } from '../steps/step.ts';
-import { readInventory } from './inventory.ts';
+import { inventoryDatabaseOf, readInventory } from './inventory.ts';
 import { groupsMatching, MAX_FAMILIES } from './key-groups.ts';
 import { hasConsumers, readCommandCalls } from './lookups.ts';
 import { purposeByName } from './names.ts';
@@ -29,7 +29,7 @@ export async function readKeyUses(context: ServerContext): Promise<KeyUses> {
     const hidesQueue = hasConsumers(calls) && groups.every(({ purpose }) => purpose !== 'queue');
     const isKnown = ({ database }: { readonly database: number }): boolean => {
       const own = groups.filter((group) => group.database === database);
-      const isSeen = isWhole && own.length < MAX_FAMILIES && (profile.redis?.database ?? database) === database;
+      const isSeen = isWhole && own.length < MAX_FAMILIES && (inventoryDatabaseOf(profile) ?? database) === database;
       return (isSeen && !hidesQueue) || own.some((group) => isMarked(group) && group.members.includes('*'));
     };
     return { groups, isWhole: databases.length === 0 ? isWhole && !hidesQueue : databases.every(isKnown) };
