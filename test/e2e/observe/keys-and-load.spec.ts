@@ -27,8 +27,10 @@ test('families of keys with their memory, and one key with its value', async ({ 
   await page.getByRole('menuitem', { name: 'Delete…' }).click();
   await expect(page.getByText('It matches these key families: story:*')).toBeVisible();
   await expect(page.getByText('Every key that matches story:* is deleted.')).toBeVisible();
-  await page.getByText('Checks', { exact: true }).click();
-  await expect(page.getByText(/1 key, .* Families: story:\*/)).toBeVisible();
+  // The checks unfold by themselves while an application is connected.
+  const matching = page.getByText(/1 key, .* Families: story:\*/);
+  if (!(await matching.isVisible())) await page.getByText('Checks', { exact: true }).click();
+  await expect(matching).toBeVisible();
   await demo.redis(owner.port, 'DEL', 'story:17');
 });
 
