@@ -12,6 +12,7 @@ import { backupHeaderOf } from '../set/open-set.ts';
 import { forEachFile, hasValidFileChecksum } from '../set/set-files.ts';
 import { BACKUP_VERIFICATION_FILE } from '../set/verification.ts';
 import type { BackupSetStore } from '../stores/set-store.ts';
+import { isError } from '../../../shared/errors/kinds.ts';
 
 const LARGE_FILES_AT_ONCE = 4;
 
@@ -53,7 +54,14 @@ async function findChangedFile(store: BackupSetStore, setId: string, { reads, si
     if (changed === undefined && !(await hasValidFileChecksum(source, file, stopped))) changed = file.path;
     onRead?.(file);
   };
-  await unlessAborted(signal, forEachFile(chosen, LARGE_FILES_AT_ONCE, read, signal)); // a file system that is gone never answers
+  try {
+    await unlessAborted(signal, forEachFile(chosen, LARGE_FILES_AT_ONCE, read, signal)); // a file system that is gone never answers
+  } catch (error) {
+    if (!isError(error, 's3.archived')) throw error;
+    // An archived object cannot be read, but the bucket may keep its checksum.
+    const intact = await source.intact(chosen, signal);
+    changed ??= chosen.find(({ path }) => !intact.has(path))?.path;
+  }
   if (changed !== undefined)
     return faultIn(changed, errorPart('damage.in-file', { path: changed, fault: errorPart('damage.changed') }));
   // The new date of the record spares the next check these files. Without it they are only read again.

@@ -6,6 +6,9 @@ import { globSync, readFileSync, rmSync, statSync, symlinkSync, utimesSync, writ
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { idsInFolder, newMachine } from '../../../fixtures/backup/machines.ts';
+import { s3Server } from '../../../fixtures/backup/s3-server.ts';
+import { httpGateway, refuseAsS3 } from '../../../fixtures/network/http-gateway.ts';
+import { available } from '../../../fixtures/systems/needs.ts';
 import { testServers } from '../../../fixtures/servers.ts';
 
 const servers = await testServers();
@@ -94,4 +97,21 @@ test('a plan that misses a file marks the backup', async () => {
   rmSync(fileOf(store, id));
   await attempt('plan', 'backup.restore', `set=${id}`);
   assert.equal(JSON.parse(await marsad('backups', '--json')).sets[0].verified.ok, false);
+});
+
+test('in an archive storage class, retention goes by the checksums that the bucket keeps', async () => {
+  const s3 = available(await s3Server(servers, { program: 'minio' }));
+  const gateway = await httpGateway(servers.lifetime, s3.port);
+  const bucket = { ...(await s3.newBucket()), endpoint: gateway.url, credentials: 'environment', keep: { count: 1 } };
+  const { take, run, marsad, env } = await machineWith([], { stores: [bucket] });
+  Object.assign(env, {
+    AWS_ACCESS_KEY_ID: s3.keys.accessKeyId,
+    AWS_SECRET_ACCESS_KEY: s3.keys.secretAccessKey,
+    AWS_EC2_METADATA_DISABLED: 'true',
+  });
+  const [, newest] = [await take('what=redis'), await take('what=redis')];
+  gateway.rule = ({ method, url }, response) =>
+    method === 'GET' && /^[^?]*\/redis\//.test(url) && refuseAsS3(response, 403, 'InvalidObjectState', 'archived');
+  const { code } = await run('backup.retain');
+  assert.deepEqual([code, JSON.parse(await marsad('backups', '--json')).sets.map(({ id }) => id)], [0, [newest]]);
 });
