@@ -20,6 +20,7 @@ import { readRestoreTargetLimits, readPersistenceModes } from '../../redis/resto
 import {
   readTargetRdbFormat,
   deniedRestoreCommands,
+  ALWAYS_ACCEPTED_BYTES,
   settingsToRaise,
 } from '../../../servers/redis/bulk/write-limits.ts';
 import {
@@ -45,6 +46,7 @@ import { redisClock } from '../../../servers/redis/clock.ts';
 import { primariesOf, readRedisWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
 import { lacksSearch } from '../../../servers/mongo/collections/search-indexes.ts';
 import type { RestoreWords } from '../word-keys.ts';
+import type { Reading } from '../../../steps/step.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -143,6 +145,7 @@ const formCheck = (data: RestorePlanData): CheckStep =>
     const [modules, modulesKeys] = modulesInShards(shards);
     const without = form === null ? 0 : shards.reduce((sum, shard) => sum + countKeysWithoutFormat(form, shard), 0);
     const server = form?.name ?? 'Redis';
+    if (form === null && modules.length === 0) return unprovenCheck(text('redisForm.unknown'));
     if (without + modules.length === 0) return { ok: true, text: text('redisForm.ok', { server }) };
     if (modules.length === 0) return { ok: true, text: text('redisForm.without', { server, without }) };
     const values = { server, without, keys: modulesKeys, modules: modules.join(', ') };
@@ -161,7 +164,12 @@ const fitCheck = (data: RestorePlanData): CheckStep =>
     const mayLackDatabase = (database ?? Infinity) >= limits.databases && limits.databases !== Infinity;
     const elsewhere = mayLackDatabase ? shards.reduce((sum, { keysElsewhere }) => sum + keysElsewhere, 0) : 0;
     const values = { largest, limit: limits.valueBytes };
-    if (!isLarge && elsewhere === 0) return { ok: true, text: text('redisLargest.ok', values) };
+    const fits = (): Reading => {
+      if (limits.areKnown) return { ok: true, text: text('redisLargest.ok', values) };
+      if (largest > ALWAYS_ACCEPTED_BYTES) return unprovenCheck(text('redisLargest.unknown', { largest }));
+      return { ok: true, text: text('redisLargest.chosen') };
+    };
+    if (!isLarge && elsewhere === 0) return fits();
     if (leavesUnfit) return { ok: true, text: text('redisLargest.leaves') };
     // For a backup in a bucket, only the totals are known, not the keys.
     const unfit = data.fetchFrom
@@ -184,7 +192,7 @@ const fitCheck = (data: RestorePlanData): CheckStep =>
     );
     if (unfit.large > 0)
       return failedCheckFromErrorKey('backup.value-too-large', { ...values, commands: raises.join('; ') });
-    return { ok: true, text: text('redisLargest.chosen') };
+    return isLarge ? { ok: true, text: text('redisLargest.chosen') } : fits();
   });
 
 /** A full cache evicts live keys to make room for restored ones, and those again for the next. */
@@ -203,6 +211,7 @@ export const redisRestoreMemoryCheck = (data: RestorePlanData): CheckStep =>
         (filter === null || filter(entry.key)) &&
         (entry.expiresAtMs === null || entry.expiresAtMs > nowMs || data.redis!.shiftsTimes === true),
     });
+    if (nodes === null) return unprovenCheck(text('redisRoom.unknown'));
     const full = nodes.find(({ needBytes, freeBytes }) => needBytes > freeBytes);
     if (full === undefined) {
       if (nodes.length === 0) return { ok: true, text: text('redisRoom.unlimited') };

@@ -24,7 +24,7 @@ import { appError, errorPart } from '../../../kit/app-error.ts';
 import type { ActStep, CheckStep, StepContext } from '../job.ts';
 import type { JobContext } from '../../context.ts';
 import type { ChangeEstimate } from '../../../steps/step.ts';
-import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { check, journalledAct, unprovenCheck } from '../../../steps/make-steps.ts';
 import { definitionChecks, keyRestoreChecks, redisRestoreTargetCheck, redisRestoreMemoryCheck } from './checks.ts';
 import { estimateRedisRestoreChanges } from './forecast/estimate.ts';
 import { backupRedisFunctionCount } from './plan.ts';
@@ -110,6 +110,7 @@ const roomAtTimeCheck = (data: RestorePlanData, time: RedisPitrTarget): CheckSte
       set: null,
       isChosen: () => true,
     });
+    if (nodes === null) return unprovenCheck(text('redisRoom.unknown'));
     if (nodes.length === 0) return { ok: true, text: text('redisRoom.unlimited') };
     const grownBytes = MEMORY_PER_RDB_BYTE * histories.reduce((sum, { streamBytes }) => sum + streamBytes, 0);
     const least = nodes.reduce((a, b) => (a.freeBytes - a.needBytes <= b.freeBytes - b.needBytes ? a : b));

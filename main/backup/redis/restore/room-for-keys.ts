@@ -53,14 +53,18 @@ export async function evictedKeysByNode(redis: RedisAccess): Promise<Readonly<Re
 }
 
 /**
- * Returns the primaries that have a limit. Some keys of each shard are looked up in the target to find out how many are new; an RDB holds its
+ * Returns the primaries that have a limit, or null if one does not tell. Some keys of each shard are looked up in the target to find out how many are new; an RDB holds its
  * keys in no order, so the first ones will do.
  */
-export async function estimateRestoreMemory(options: RestoreMemoryOptions): Promise<readonly RestoreMemoryEstimate[]> {
+export async function estimateRestoreMemory(
+  options: RestoreMemoryOptions,
+): Promise<readonly RestoreMemoryEstimate[] | null> {
   const { redis, manifest, set } = options;
   const nodes = await primariesOf(redis);
   const infos = await Promise.all(nodes.map(({ id }) => readInfo(redis, id)));
-  if (infos.every((info) => (numericInfoField(info, 'maxmemory') ?? 0) === 0)) return [];
+  const limits = infos.map((info) => numericInfoField(info, 'maxmemory'));
+  if (limits.includes(null)) return null;
+  if (limits.every((limit) => limit === 0)) return [];
   const shards = await Promise.all(
     manifest.redis!.shards.map(async (shard) => ({
       shard,
@@ -69,7 +73,7 @@ export async function estimateRestoreMemory(options: RestoreMemoryOptions): Prom
   );
   return nodes.flatMap(({ host, port, ranges }, index) => {
     const info = infos[index]!;
-    const [limit, used] = [numericInfoField(info, 'maxmemory') ?? 0, numericInfoField(info, 'used_memory')];
+    const [limit, used] = [limits[index]!, numericInfoField(info, 'used_memory')];
     if (limit === 0 || used === null) return [];
     // An empty server uses this much already.
     const empty = numericInfoField(info, 'used_memory_startup') ?? 0;

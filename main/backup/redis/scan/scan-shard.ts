@@ -23,6 +23,7 @@ import { bulkStringBytes, NodeReader, type NodeReaderOptions } from '../../../se
 import { databasesInUse } from '../../../servers/redis/keys/databases.ts';
 import { describeSearchIndexes, readCompactionRules } from '../definitions/on-server.ts';
 import { isError } from '../../../../shared/errors/kinds.ts';
+import { isRedisError } from '../../../servers/redis/errors.ts';
 
 /** Hands keys to `copy`, each while the node owns or imports its slot. */
 export type KeyListing = (copy: (database: number, keys: readonly Buffer[]) => Promise<void>) => Promise<void>;
@@ -61,7 +62,10 @@ export async function scanShard(options: ScanShardOptions): Promise<ShardDumpRes
     const databases = inUse.map(({ database }) => database);
     options.onSize?.(null);
     const libraries = only ? 0 : numericInfoField(info, 'number_of_libraries');
-    const functions = libraries === 0 ? null : bulkStringBytes((await connection.send([['FUNCTION', 'DUMP']]))[0]);
+    const [dumped] = libraries === 0 ? [] : await connection.send([['FUNCTION', 'DUMP']]);
+    const functions = bulkStringBytes(dumped);
+    // Where INFO does not count libraries, a server that knows the command may have some.
+    const lacksFunctions = functions === null && (libraries === null ? isRedisError(dumped, 'NOPERM') : libraries > 0);
     const primary = options.nodes[0]!;
     const definitions =
       !only && /^module:name=(?:search|timeseries),/m.test(said)
@@ -84,7 +88,7 @@ export async function scanShard(options: ScanShardOptions): Promise<ShardDumpRes
           file: await file.finish(),
           replicationId: null,
           replicationOffset: null,
-          ...(functions === null && (libraries ?? 0) > 0 && { functionsDenied: true }),
+          ...(lacksFunctions && { functionsDenied: true }),
         };
       } catch (error) {
         await file.abandon();

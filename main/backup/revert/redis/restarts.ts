@@ -9,12 +9,14 @@ import { retry } from '../../../../shared/errors/retry.ts';
 
 const RUN_IDS = journalKey<Readonly<Record<string, string>>>('redis-run-ids');
 
-/** The result tells whether a primary has restarted since the run's first try. */
+/** The result tells whether a primary may have restarted since the run's first try. One that is replaced or silent may have. */
 export async function watchRedisRestarts(context: RunContext): Promise<() => Promise<boolean>> {
   const before = context.recorded(RUN_IDS) ?? (await readRunIds(context.redis!));
   await context.record(RUN_IDS, before);
-  return async () =>
-    Object.entries(await readRunIds(context.redis!)).some(([node, runId]) => (before[node] ?? runId) !== runId);
+  return async () => {
+    const now = await readRunIds(context.redis!);
+    return Object.entries(before).some(([node, runId]) => now[node] !== runId);
+  };
 }
 
 async function readRunIds(redis: RedisAccess): Promise<Readonly<Record<string, string>>> {
