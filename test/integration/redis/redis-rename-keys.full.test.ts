@@ -162,11 +162,15 @@ function contextOn(redis: RedisAccess, journal: Map<string, unknown>, missing: T
 function cut(redis: RedisAccess, moment: 'before' | 'after'): RedisAccess {
   return {
     ...redis,
-    async pipeline(node, commands, options) {
-      const isDeleting = commands.some(([name, , keys]) => name === 'EVAL' && keys === '2'); // it deletes an original, and writes its trace
-      const replies = isDeleting && moment === 'before' ? [] : await redis.pipeline(node, commands, options);
-      if (isDeleting) throw appError('internal', 'redis.no-command');
-      return replies;
+    async openPipe(node, options) {
+      const pipe = await redis.openPipe(node, options);
+      const exchange: typeof pipe.exchange = async (bytes, count) => {
+        const isDeleting = bytes.includes('1])\r\n$1\r\n2\r\n'); // the script with two keys: an original, and its trace
+        const replies = isDeleting && moment === 'before' ? [] : await pipe.exchange(bytes, count);
+        if (isDeleting) throw appError('internal', 'redis.no-command');
+        return replies;
+      };
+      return { ...pipe, exchange };
     },
   };
 }

@@ -81,7 +81,8 @@ export class NodePipes {
     try {
       return await this.#use(node, database, (open) => {
         const sending = send(open.pipe).finally(() => (open.streaming = null));
-        open.streaming = sending.catch(() => undefined); // the caller gets the error
+        // Another database may still be selected.
+        open.streaming = sending.catch(() => open.pipe.close());
         return sending;
       });
     } catch (error) {
@@ -122,9 +123,10 @@ export class NodePipes {
       this.nodes.add(node);
       return await work(open);
     } catch (error) {
+      if (!isLost(error)) throw error;
       open.pipe.close();
       this.#forget(node, opening);
-      if (error instanceof AppError && error.code === 'unreachable') cutOffs.add(error);
+      if (error.code === 'unreachable') cutOffs.add(error);
       throw error;
     }
   }
