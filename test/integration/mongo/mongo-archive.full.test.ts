@@ -168,6 +168,20 @@ test('where capital letters count for nothing, a change of them still counts', a
   assert.equal(all.filter(({ name }) => name === 'ABC').length, changed.length);
 });
 
+test('a document that was changed once during the run, and still matches, is moved with its new value', async () => {
+  const db = client.db('shop', { writeConcern: { w: 'majority' } });
+  const [notes, kept] = [db.collection('notes'), db.collection('notes_archive')];
+  await notes.insertMany(Array.from({ length: 6000 }, () => ({ state: 'old' })));
+  const runId = await bench.start('mongo.archive', { namespace: 'shop.notes', only: '{state: old}' });
+  await waitFor(async () => (await kept.countDocuments()) > 0, { intervalMs: 1 });
+  // A transaction changes all at one moment.
+  const { modifiedCount } = await client.withSession((session) =>
+    session.withTransaction(() => notes.updateMany({}, { $set: { isEdited: true } }, { session })),
+  );
+  assertEveryStepDone(await bench.engine.settled(runId));
+  assert.deepEqual([await notes.countDocuments(), await kept.countDocuments({ isEdited: true })], [0, modifiedCount]);
+});
+
 async function stepDown(): Promise<void> {
   await client
     .db('admin')

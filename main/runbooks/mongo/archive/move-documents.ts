@@ -99,10 +99,11 @@ export async function moveDocuments(
   let lastGoodMs = context.clock.now();
   /** Sent, and not known to be over. */
   let open: readonly Buffer[] = [];
-  const move = async (batch: readonly Buffer[], isAgain = false): Promise<void> => {
+  /** Returns those that have changed since they were read. */
+  const move = async (batch: readonly Buffer[], isAgain = false): Promise<readonly Buffer[]> => {
     open = batch;
     const where = `${from.database}.${from.collection}`;
-    const { gone, ...counts } = await withMongoErrors(where, () =>
+    const { gone, living, ...counts } = await withMongoErrors(where, () =>
       moveBatch(client, options, languages, batch, isAgain),
     );
     moved = sumOf(moved, counts);
@@ -114,6 +115,23 @@ export async function moveDocuments(
     lastGoodMs = context.clock.now();
     const done = moved.removed + moved.changed + moved.refused + moved.taken.length;
     context.progress({ done, total: Math.max(all, done), unit: 'documents', detail: null });
+    return living;
+  };
+  const moveMatching = async (only: Document): Promise<void> => {
+    const reading = { level: 'majority', filter: only, batchSize: BATCH, signal: context.signal } as const;
+    for await (const { array } of readRawBatches({ client, ...from, ...reading })) {
+      for (const batch of parcelsOf(array)) {
+        await context.untilContinued();
+        context.signal.throwIfAborted();
+        await othersKeepUp();
+        lastGoodMs = context.clock.now(); // a pause is no trouble
+        if (only !== filter) moved = { ...moved, changed: moved.changed - batch.length };
+        const living = await move(batch);
+        // A changed document that still matches is read once more. One that changes again is in use, and stays.
+        if (only === filter && living.length > 0)
+          await moveMatching({ $and: [filter, { _id: { $in: living.map(idOf) } }] });
+      }
+    }
   };
   const saveTally = (isWhole: boolean): Promise<void> => {
     const ids = open.map((document) => documentToBase64({ _id: idOf(document) }));
@@ -127,16 +145,7 @@ export async function moveDocuments(
       // As it was read: whoever was changed since its copy is found out, and the copy taken back.
       if (open.length > 0) await move(open, true);
       moved = { ...moved, refused: 0, taken: [] }; // they are still there, and read again
-      const reading = { level: 'majority', filter, batchSize: BATCH, signal: context.signal } as const;
-      for await (const { array } of readRawBatches({ client, ...from, ...reading })) {
-        for (const batch of parcelsOf(array)) {
-          await context.untilContinued();
-          context.signal.throwIfAborted();
-          await othersKeepUp();
-          lastGoodMs = context.clock.now(); // a pause is no trouble
-          await move(batch);
-        }
-      }
+      await moveMatching(filter);
       return { ...moved, recount: into && (await recount(client, into, movedIds)) };
     } catch (thrown) {
       // An election: the new primary goes on with what is left.
@@ -199,12 +208,11 @@ async function moveBatch(
   languages: Languages,
   batch: readonly Buffer[],
   isAgain: boolean,
-): Promise<MoveDocumentsResult & { readonly gone: readonly Buffer[] }> {
+): Promise<MoveDocumentsResult & Record<'gone' | 'living', readonly Buffer[]>> {
   const { documents, refused, others } =
     into === null ? { documents: batch, refused: 0, others: [] } : await copy(client, into, batch);
   const deleted = await deleteUnchanged(client, from, documents, languages.from);
   const left = deleted === documents.length ? new Set() : await idsIn(client, from, documents);
-  // They changed since they were read, go on living, and come again when their time has come.
   const living = left.size === 0 ? [] : documents.filter((document) => left.has(idText(document)));
   // More than there were: an application has used the `_id` of an archived document again, and that one's copy is all that is left of it.
   const isReused = !isAgain && deleted + living.length > documents.length;
@@ -213,7 +221,7 @@ async function moveBatch(
   const stay = others.length === 0 ? new Set() : await idsIn(client, from, others);
   const taken = others.filter((document) => stay.has(idText(document))).map(idOf);
   const gone = left.size === 0 ? documents : documents.filter((document) => !left.has(idText(document)));
-  return { removed: gone.length, changed: living.length, refused, taken, gone };
+  return { removed: gone.length, changed: living.length, refused, taken, gone, living };
 }
 
 async function deleteUnchanged(
