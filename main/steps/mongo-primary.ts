@@ -154,7 +154,13 @@ function lacking({ database, actions, role }: Need, privileges: readonly Documen
       (resource.collection === '' && (resource.db === '' || (database !== null && resource.db === database))),
   );
   const granted = new Set(own.flatMap((privilege) => privilege['actions'] as readonly string[]));
-  const missing = actions.filter((action) => !granted.has(action) && !granted.has('anyAction'));
+  // A server refuses to rename a collection that the user cannot read to a name that the user can. That would leave the live name empty.
+  const readsSome = ({ resource: { db, collection = '' }, actions: allowed }: Document): boolean =>
+    (db === database || db === '') && !collection.startsWith('system.') && allowed.includes('find');
+  const mustRead = actions.includes('renameCollectionSameDB') && privileges.some(readsSome);
+  const missing = [...new Set([...actions, ...(mustRead ? ['find'] : [])])].filter(
+    (action) => !granted.has(action) && !granted.has('anyAction'),
+  );
   if (missing.length === 0) return [];
   const lacks = { actions: missing.join(', '), role };
   return [database === null ? errorPart('rights.everywhere', lacks) : errorPart('rights.on', { ...lacks, database })];

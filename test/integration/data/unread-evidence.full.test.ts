@@ -4,8 +4,9 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { Document } from 'mongodb';
+import { MongoClient, type Document } from 'mongodb';
 import { RIGHTS } from '../../../main/servers/mongo/rights.ts';
+import { findMissingPrivileges, privilegesForRename } from '../../../main/steps/mongo-primary.ts';
 import { startBench } from '../../fixtures/bench/start-bench.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -77,4 +78,19 @@ test('each role that Marsad names for a command grants that command’s action',
     if (!roles[0].privileges.some(({ actions }: Document) => actions.includes(action))) wrong.push(command);
   }
   assert.deepEqual(wrong, []);
+});
+
+test('a user who may read only single collections lacks a privilege to exchange names', async () => {
+  const lacks = async (createUser: string, findOn: readonly string[]) => {
+    const privileges = [
+      { resource: { db: 'shop', collection: '' }, actions: ['renameCollectionSameDB'] },
+      ...findOn.map((collection) => ({ resource: { db: 'shop', collection }, actions: ['find'] })),
+    ];
+    await client.db('admin').command({ createRole: createUser, privileges, roles: [] });
+    await client.db('admin').command({ createUser, pwd: password, roles: [createUser] });
+    await using own = new MongoClient(`mongodb://${createUser}:${password}@${set.seeds[0]}/`);
+    return (await findMissingPrivileges(own, privilegesForRename(['shop'])))!.length;
+  };
+  const users = [lacks('some', ['orders']), lacks('all', ['', 'orders']), lacks('none', ['system.profile'])];
+  assert.deepEqual(await Promise.all(users), [1, 0, 0]);
 });
