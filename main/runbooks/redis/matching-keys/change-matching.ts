@@ -67,12 +67,13 @@ const PAUSE_MS = 500;
 export async function changeMatchingKeys(context: StepContext, change: BulkKeyChange): Promise<number> {
   const redis = redisOf(context);
   const progress = createMultiPartProgress({ report: context.progress, unit: 'keys', total: change.expected });
-  let changed = 0;
-  await writingKeys({ ...context, redis, fills: 'up-to-limit' }, async (writes) => {
+  // The first round meets every key. A later one only repeats what a failover has lost.
+  let changed: number | undefined;
+  return writingKeys({ ...context, redis, fills: 'up-to-limit' }, async (writes) => {
     await using reader = new KeyReader(redis, new AbortController().signal, writes.reader.owners);
-    changed += await passUntilStill({ context, change, writes, reader }, progress);
+    const count = await passUntilStill({ context, change, writes, reader }, progress);
+    return (changed ??= count);
   });
-  return changed;
 }
 
 interface Work {
