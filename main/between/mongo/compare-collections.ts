@@ -6,7 +6,7 @@ import type { Wording } from '../../../shared/text.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { monotonicClock } from '../../kit/system-clock.ts';
-import { errorPart, errorWordingWithHint } from '../../kit/app-error.ts';
+import { appError, errorPart, errorWordingWithHint } from '../../kit/app-error.ts';
 import { evidenceOf } from '../../kit/evidence.ts';
 import { isOutageError } from '../../servers/connect/server-error.ts';
 import type { ListedCollection } from '../../servers/mongo/collections/list-collections.ts';
@@ -124,13 +124,15 @@ async function listPairs(
   });
   // A mistyped name would otherwise be equal on both sides.
   const found = [...pairs.keys()].map(parseNamespace);
-  for (const pattern of patterns)
-    if (
+  const unmatched = patterns.filter(
+    (pattern) =>
       pattern !== '*.*' &&
       !unlisted.has(parseNamespace(pattern).database) &&
-      !found.some((each) => isCollectionChosen(pattern, each))
-    )
-      unread.push([pattern, errorPart('between.no-collection-on-either')]);
+      !found.some((each) => isCollectionChosen(pattern, each)),
+  );
+  if (unmatched.length > 0 && unread.length === 0)
+    throw appError('not_found', 'between.no-collection-on-either', { pattern: unmatched.join(', ') });
+  for (const pattern of unmatched) unread.push([pattern, errorPart('between.no-collection-on-either', { pattern })]);
   return { pairs, unread };
 }
 

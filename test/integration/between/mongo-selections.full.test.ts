@@ -61,7 +61,7 @@ test('a filter or a pattern that selects nothing proves nothing', async () => {
   assert.deepEqual(placesOf(await unreadOf('source', 'target', ...filtered('shop', '{ contry: "EG" }'))), ['shop.*']);
   const both = filtered('shop.orders,shop.users', '{ country: "EG" }');
   assert.deepEqual(placesOf(await unreadOf('source', 'target', ...both)), ['shop.users']);
-  assert.deepEqual(placesOf(await unreadOf('source', 'target', '--collections', 'shop,shpo')), ['shpo.*']);
+  await desk.ending(2, ['compare', 'target', '--collections', 'shop,shpo', '--profile', 'source']);
   await desk.compare(0, 'source', 'target', ...filtered('shop', '{ country: "EG" }'));
 });
 
