@@ -360,10 +360,7 @@ test('CLIENT LIST and INFO commandstats each have one parser', () => {
   );
   assert.deepEqual(ofClients, ['main/servers/redis/traffic/client-list.ts']);
   const ofCommands = sources.filter((file) => /calls=(?:\(|\[|')|'cmdstat_'/.test(code(file)));
-  assert.deepEqual(
-    ofCommands.filter((file) => !file.endsWith('/restore-counters.ts')),
-    ['main/servers/redis/traffic/command-stats.ts'],
-  );
+  assert.deepEqual(ofCommands, ['main/servers/redis/traffic/command-stats.ts']);
 });
 
 /** Who reads the key or the values of a text, and why. Everything else decides by kinds, facts and the ids of errors. */

@@ -1,13 +1,15 @@
 // The time by Redis' clock, which decides what has expired.
 
 import type { Clock } from '../../../shared/clock.ts';
+import { retry } from '../../../shared/errors/retry.ts';
 import { measureClockAheadMs, shiftedClock } from '../connect/server-clock.ts';
 import { nullIfCommandRefused } from './errors.ts';
 import type { RedisAccess } from './redis-access.ts';
+import { WHILE_LATE } from './reading/read-with-retry.ts';
 
 /** The clock of the node that is furthest behind, so that no key counts as expired which its node would keep. Throws if no node answers. */
 export async function redisClock(redis: RedisAccess, clock: Clock): Promise<Clock> {
-  const nodes = Object.values((await redis.read({ mayShare: true })).nodes);
+  const nodes = Object.values((await retry(() => redis.read({ mayShare: true }), WHILE_LATE)).nodes);
   const live = nodes.filter(({ presence }) => presence !== 'down' && presence !== 'gone');
   const asked = (live.length > 0 ? live : nodes).map(({ id }) => measureClockAheadMs(() => readRedisTimeMs(redis, id)));
   const answers = await Promise.allSettled(asked);

@@ -162,6 +162,9 @@ const removeStep = (data: KeysCopyData): ActStep =>
           'unmatched',
           text('left.unmatched', { keys: value.unmatched.join(', '), source: data.source }),
         );
-      return text('remove.done', { removed: value.removed });
+      const [{ removed }, numbers] = [value, data.leftDatabases?.join(', ')];
+      return numbers
+        ? text('remove.left', { removed, numbers, source: data.source })
+        : text('remove.done', { removed });
     },
   });
