@@ -42,6 +42,8 @@ export interface Prepared {
   isWhole?(): Promise<boolean>;
   /** The way back that the manual names, where the run prints none. */
   wayBack?(ended: Ended): readonly string[] | undefined;
+  /** Of a way back that merges fields: an old entry with the application's write. */
+  merged?(old: string): string;
   /** Of a comparison: the entries that it covers. */
   readonly compares?: RegExp;
   /** Of a backup or an export: the entries that it has to hold, and how to read them back. */
@@ -92,7 +94,8 @@ export interface Stage extends Readonly<Record<Side, Site>> {
 
 /** Ten times the data of the largest cell. */
 const ENDLESS_BYTES = 200e6;
-const WAY_BACK = /^marsad (run backup\.(restore|cut-back)|runs undo) /;
+const WAY_BACK = /^marsad run backup\.(restore|cut-back) /;
+const CLEAN_UP = /^marsad runs undo /;
 const NO_WRITES: Writes = new Map();
 
 const only = (names: RegExp, dump: Dump): Dump => new Map([...dump].filter(([name]) => names.test(name)));
@@ -181,15 +184,21 @@ export async function playCell(job: Job, hazard: Hazard, stage: Stage): Promise<
     faults.push(...[...judge.notWhole(held), ...judge.changedOutsideScope(held)].map((fault) => `read back: ${fault}`));
   }
 
-  const printed = (ended.json?.next ?? []).filter(({ command }) => job.offersWayBack && WAY_BACK.test(command));
-  const ways: (readonly string[])[] = await Promise.all(printed.map(({ command }) => wordsOf(command)));
+  const printed = (pattern: RegExp) =>
+    Promise.all((ended.json?.next ?? []).flatMap(({ command }) => (pattern.test(command) ? wordsOf(command) : [])));
+  const ways: (readonly string[])[] = job.offersWayBack ? await printed(WAY_BACK) : [];
+  if (ended.code === 0 && job.offersWayBack && ways.length === 0) faults.push('it offers no way back');
   const hasChanged = judge.differing(written('target'), evidence.after).length > 0;
   const ofTheManual = ways.length === 0 && hasChanged && prepared.wayBack?.(ended);
   if (ofTheManual) ways.push(ofTheManual);
-  for (const way of ways) codes.push((await finish(marsad.start(...way))).code ?? 'killed');
-  if (ways.length > 0) faults.push(...judge.notBack({ ...evidence, after: await target.dump() }));
-  else if (ended.code !== 0) faults.push(...judge.neitherOldNorNew(evidence));
-  if (ended.code === 0 && job.offersWayBack && printed.length === 0) faults.push('it offers no way back');
+  for (const way of [...(await printed(CLEAN_UP)), ...ways])
+    codes.push((await finish(marsad.start(...way))).code ?? 'killed');
+  const check = ways.length > 0 ? judge.notBack : ended.code !== 0 && judge.neitherOldNorNew;
+  const kept = [...writes.target].map(([name, value]) => {
+    const old = ways.length > 0 && before.target.get(name);
+    return [name, (old && prepared.merged?.(old)) || value] as const;
+  });
+  if (check) faults.push(...check({ ...evidence, writes: new Map(kept), after: await target.dump() }));
 
   const how = `${hazard.arrange?.length === 2 ? `without ${need}, ` : ''}exit codes ${codes.join(', ')}`;
   return { state: faults.length === 0 ? 'right' : 'WRONG', detail: [how, ...faults].join('\n    ') };

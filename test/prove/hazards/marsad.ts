@@ -1,7 +1,7 @@
 // Marsad's command line on a machine of its own. The proof knows nothing else of Marsad, so it can try any release.
 
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,6 +9,9 @@ import { promisify } from 'node:util';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 
 export const USER = { name: 'marsad', password: 'password-of-the-proof' };
+
+/** On a busy machine the servers can miss a plan's reading. No run has begun then. */
+const MISSED_READING = /^marsad: Check failed: .*None of the servers can be read/m;
 
 export interface Ended {
   /** Null: it was killed. */
@@ -45,17 +48,22 @@ export function openMarsad(program: readonly string[], folder: string, cache: st
 
   function start(...words: readonly string[]) {
     const all = [...words, ...(words[0] === 'run' ? ['--yes'] : []), ...(words.includes('--out') ? [] : ['--json'])];
-    const child = spawn(program[0]!, [...program.slice(1), ...all], { env, stdio: ['ignore', 'pipe', 'pipe'] });
-    const kill = (): void => void child.kill('SIGKILL');
     const output = { stdout: '', stderr: '' };
-    for (const stream of ['stdout', 'stderr'] as const)
-      child[stream].setEncoding('utf8').on('data', (text: string) => (output[stream] += text));
-    const ended = once(child, 'close').then(([code]): Ended => {
+    let child: ChildProcess;
+    const kill = (): void => void child.kill('SIGKILL');
+    async function launch(triesLeft: number): Promise<Ended> {
+      Object.assign(output, { stdout: '', stderr: '' });
+      child = spawn(program[0]!, [...program.slice(1), ...all], { env, stdio: ['ignore', 'pipe', 'pipe'] });
+      for (const stream of ['stdout', 'stderr'] as const)
+        child[stream]!.setEncoding('utf8').on('data', (text: string) => (output[stream] += text));
+      const [code] = await once(child, 'close');
       const json = parsed(output.stdout);
       const brief = JSON.stringify({ ...json, steps: undefined }).slice(0, 3000);
       marsad.transcript += `$ marsad ${words.join(' ')}\n${output.stderr}${brief}\nexit code ${code}\n\n`;
-      return { code, json };
-    });
+      const isMissed = code !== null && json?.runId === undefined && MISSED_READING.test(output.stderr);
+      return isMissed && triesLeft > 0 ? launch(triesLeft - 1) : { code, json };
+    }
+    const ended = launch(2);
     lifetime.add(async () => void (kill(), await ended));
     return { output, ended, kill };
   }

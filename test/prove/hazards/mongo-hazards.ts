@@ -4,10 +4,12 @@ import type { Hazard, Side } from './cell.ts';
 import type { MongoSite } from './mongo-site.ts';
 import { onBothSides, writesDuring } from './rows.ts';
 
+export const NEWER = { note: 'newer' };
+
 /** Changes every order that is still there, and the neighbour's documents. */
 const write = (site: MongoSite) =>
   writesDuring(site, async () => {
-    for (const name of ['orders', 'other']) await site.collection(name).updateMany({}, { $set: { note: 'newer' } });
+    for (const name of ['orders', 'other']) await site.collection(name).updateMany({}, { $set: NEWER });
   });
 
 const onSide = (side: Side): Record<string, Hazard<MongoSite>> => ({

@@ -7,6 +7,7 @@ import type { Extra, Job, Prepared, Scene, Side } from './cell.ts';
 import type { Dump, Goal } from './judge.ts';
 import type { Work } from './link.ts';
 import { wordsOf } from './marsad.ts';
+import { NEWER } from './mongo-hazards.ts';
 import { textOf, type MongoSite } from './mongo-site.ts';
 import { brought, entriesOf, goalOf, range, spare, undoRevert } from './rows.ts';
 
@@ -198,6 +199,7 @@ export const MONGO_JOBS: Readonly<Record<string, MongoJob>> = {
       return {
         words: ['run', 'backup.revert', `from=${from}`, `to=${to}`, 'collections=shop.orders'],
         wayBack: undoRevert,
+        merged: (old) => textOf({ ...JSON.parse(old), ...NEWER }),
         // What was written to other fields since then stays.
         goal: (before) =>
           new Map(

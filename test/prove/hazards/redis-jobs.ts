@@ -86,15 +86,19 @@ const copy = (existing: string, words: string[], isAll = false): RedisJob => ({
   spared: isAll ? ONE_PATTERN : NO_FUNCTIONS,
   ...(existing !== 'keep' && { offersWayBack: true }),
   async prepare(scene) {
-    const { source, target, extra } = scene;
+    const { source, target, marsad, extra } = scene;
     await fillKeys(source, 'source', extra);
     await fillKeys(target, 'target', extra);
     await connectToDatabase0(scene);
     const all = { patterns: '*', names: extra === 'database 0' ? /^0 / : /^\d|^#function source/ };
     const { patterns, names } = isAll ? all : selectionOf(extra);
+    const job = ['redis.copy-from', 'from=source', `keys=${patterns}`, `existing=${existing}`, ...words];
+    // The keys of a database that only the target uses may stay, if the plan names that database.
+    const isNamed = extra === 'databases' && /database 5\b/i.test(JSON.stringify(await marsad.must('plan', ...job)));
     return {
-      words: ['run', 'redis.copy-from', 'from=source', `keys=${patterns}`, `existing=${existing}`, ...words],
-      goal: (before, from) => brought(existing, names, before, from),
+      words: ['run', ...job],
+      goal: (before, from) =>
+        new Map([...brought(existing, names, before, from)].filter(([name]) => !(isNamed && name.startsWith('5 ')))),
       wayBack({ json }) {
         const set = json?.result?.['rescued'];
         const back = [`redisKeys=${patterns}`, 'redisDatabase=0', 'redisConflict=replace', 'redisNewer=remove'];
