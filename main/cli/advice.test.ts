@@ -72,7 +72,7 @@ test('every runbook that a text names exists', () => {
 
 /** The flags of other programs, which texts name too. */
 const FOREIGN_FLAGS = new Set(
-  '--archive --config --drop --fix --insecure --loadmodule --numParallelCollections --oplogReplay --oplogSize --rdb --replicaof --replSet --setParameter --slowms --tls'.split(
+  '--archive --config --drop --eval --fix --insecure --loadmodule --numParallelCollections --oplogReplay --oplogSize --rdb --replicaof --replSet --setParameter --slowms --tls'.split(
     ' ',
   ),
 );
