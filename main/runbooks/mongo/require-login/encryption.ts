@@ -8,7 +8,8 @@ import { encodeMongoProbeCommand } from '../../../servers/mongo/wire/bare-comman
 import { runMemberCommand, nullIfDenied } from '../../../steps/mongo-command.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
 import type { RunbookContext, Step } from '../../engine/runbook.ts';
-import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { check, journalledAct, unprovenCheck } from '../../../steps/make-steps.ts';
+import type { Reading } from '../../../steps/step.ts';
 import type { MemberTlsMode } from './change.ts';
 import { readMemberStartOptions } from '../members/start-options.ts';
 import type en from './en.json';
@@ -32,24 +33,27 @@ export async function probeMemberTlsMode(context: RunbookContext, { key }: Membe
   return secure.how === 'refused' && plain.how === 'answered' ? 'none' : 'unknown';
 }
 
-/** What speaks against its certificate, as far as this console can see; null: nothing. */
-async function faultOf(context: RunbookContext, member: MemberName): Promise<Text | null> {
+/** Null if nothing speaks against its certificate, as far as this console can see. */
+async function judgeCertificate(context: RunbookContext, member: MemberName): Promise<Reading | null> {
+  const failed = (why: Text): Reading => ({ ok: false, text: why });
   const node = member.label;
   const shaken = await probeTlsHandshake(mongoOf(context).probeEndpoint(member.key), {}, context.signal);
   if (shaken.how !== 'answered')
-    return text((await probeMemberTlsMode(context, member)) === 'none' ? 'certificates.none' : 'certificates.silent', {
-      node,
-    });
+    return failed(
+      text((await probeMemberTlsMode(context, member)) === 'none' ? 'certificates.none' : 'certificates.silent', {
+        node,
+      }),
+    );
   const { distrust, certificate } = shaken.answer;
-  if (distrust !== null) return text('certificates.untrusted', { node, why: distrust });
+  if (distrust !== null) return failed(text('certificates.untrusted', { node, why: distrust }));
   if (certificate?.keyUsage?.includes(CLIENT_AUTH) ?? true) return null;
   // A member that calls another shows its certificate as a client, unless it has a second one or is told to show none.
   const settings = (await readMemberStartOptions(context, member).catch(nullIfDenied))?.parsed ?? null;
+  if (settings === null) return unprovenCheck(text('certificates.unread', { node }));
   const showsIt =
-    settings !== null &&
     settings['net']?.tls?.clusterFile === undefined &&
     String(settings['setParameter']?.tlsWithholdClientCertificate) !== 'true';
-  return showsIt ? text('certificates.serverOnly', { node }) : null;
+  return showsIt ? failed(text('certificates.serverOnly', { node })) : null;
 }
 
 /** `silent`: arbiters that take no command, because they require a login and have no users. They are restarted first instead. */
@@ -57,8 +61,8 @@ export function tlsUpgradeSteps(members: readonly MemberName[], silent: readonly
   return [
     // Only a restart takes a member back from preferTLS.
     check('certificates', async (context) => {
-      const fault = (await Promise.all(members.map((member) => faultOf(context, member)))).find(Boolean);
-      return { ok: !fault, text: fault ?? text('certificates.ok') };
+      const found = (await Promise.all(members.map((member) => judgeCertificate(context, member)))).filter(Boolean);
+      return found.find((each) => !each!.ok) ?? found[0] ?? { ok: true, text: text('certificates.ok') };
     }),
     // This console has its own authorities. No server tells which ones its CAFile holds.
     {
