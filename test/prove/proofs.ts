@@ -235,7 +235,19 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     shows:
       'through failovers, kills, limits and denials, a bulk job that ends with 0 is whole, stays in its scope, and has a way back (rounds)',
     fullCount: 1,
-    small: { group: 3, count: 1, only: 'redis-restore-keep/none' },
+    small: {
+      group: 'recovery-2',
+      count: 1,
+      seed: 1,
+      only: [
+        'redis-copy-replace/(sentinel-failover|source-writes|little-room-evicting|idle-part)',
+        'redis-restore-keep/(kill|query-buffer-limit)',
+        'redis-compare-different/(source-sentinel-failover|denied-functions)',
+        'redis-expire/sentinel-failover',
+        'mongo-compare-equal/idle-part',
+        'retention/newest-damaged',
+      ].join('|'),
+    },
     load: () => import('./hazards/main.ts'),
   },
   size: {
