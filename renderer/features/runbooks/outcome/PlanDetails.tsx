@@ -15,6 +15,7 @@ export function PlanDetails({ plan, runbook: { texts, fields, guided } }: PlanOu
   // Steps by hand refer to the checks between them, so they stay together.
   const checks = guided ? [] : plan.steps.filter(({ reading }) => reading !== undefined);
   const steps = plan.steps.filter((step) => !checks.includes(step));
+  const unproven = checks.filter(({ reading }) => reading?.ok && reading.verdict === 'unproven').length;
   const commands = plannedWriteCommands(plan).length;
   const isAllThereIs = plan.changes.length === 0 && !plan.outcome;
   const isBrief = isBriefPlan(plan);
@@ -53,10 +54,12 @@ export function PlanDetails({ plan, runbook: { texts, fields, guided } }: PlanOu
         {checks.length > 0 && (
           <Fold
             title={t('plan.checks')}
-            aside={!hasOutcome && t('plan.checksPass', countPlanChecks(plan))}
-            opens={
-              isAllThereIs || isPreview || (!isBrief && checks.some(({ reading }) => reading?.verdict === 'unproven'))
+            aside={
+              unproven > 0
+                ? t('plan.checksUnproven', { unproven })
+                : !hasOutcome && t('plan.checksPass', countPlanChecks(plan))
             }
+            opens={isAllThereIs || isPreview}
           >
             <PlannedSteps plan={{ steps: checks }} fields={fields} texts={texts} />
           </Fold>
