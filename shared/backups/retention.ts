@@ -243,7 +243,7 @@ function heldIn(storeId: string, sets: readonly BackupSet[]): readonly Held[] {
 }
 
 /** Neither a verification nor a drill has found anything wrong with it. */
-function isSound({ verified, drill }: BackupCopyStatus): boolean {
+export function isSound({ verified, drill }: BackupCopyStatus): boolean {
   return verified?.ok !== false && drill?.ok !== false;
 }
 

@@ -7,6 +7,7 @@ import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import { formatClusterTimeUtc, formatUtcTime } from '../../../../shared/backups/moment.ts';
 import {
   AWAITED_COPY_DAYS,
+  isSound,
   type RetentionGuard,
   restorePointMs,
   type BackupRetentionDecision,
@@ -35,7 +36,13 @@ export function retentionChanges({
       now: text('undoLog.now'),
       after: text('undoLog.after'),
     })),
-    ...goes.map((fate) => ({ where: `${store.place}/${fate.set.id}`, now: nowText(fate), after: goesText(rule) })),
+    ...goes.map((fate) => ({
+      where: `${store.place}/${fate.set.id}`,
+      now: nowText(fate),
+      after: fate.set.copies.some((copy) => copy.store === store.id && !isSound(copy))
+        ? text('goes.damaged')
+        : goesText(rule),
+    })),
     ...unfinished.map(({ name, lastWriteMs }) => ({
       where: `${store.place}/${name}`,
       now: text('unfinished.now', { at: formatUtcTime(lastWriteMs) }),
