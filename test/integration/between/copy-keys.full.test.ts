@@ -104,6 +104,24 @@ for (const [name, startSource, startTarget, hasFieldExpiry] of PAIRS)
     assert.deepEqual(await readKeys(target), old);
   });
 
+test('a way back that only deletes counts the keys before and after, and may be run twice', async () => {
+  const [source, target] = await Promise.all([single(), single()]);
+  await source.clients[0]!.mset(Array.from({ length: 237 }, (_, n) => [`user:${n}`, 'new']).flat());
+  await Promise.all([source.clients[0]!.set('cart:1', 'new'), target.clients[0]!.set('cart:1', 'old')]);
+  const desk = await commandLineWith(servers, { prod: on(source), staging: on(target) });
+  const said = await desk.run(0, 'staging', 'redis.copy-from', 'from=prod', 'keys=user:*,cart:*');
+  const [, back] = /marsad (?:run|plan) (backup\.restore .*user:.*?) --profile/.exec(said) ?? assert.fail(said);
+  const words = back!.replaceAll("'", '').split(' ');
+  const plan = JSON.parse(await desk.ending(0, ['plan', ...words, '--profile', 'staging', '--json']));
+  assert.deepEqual(
+    plan.outcome.figures.map(({ value }) => value),
+    [0, 237],
+  );
+  assert.match(await desk.run(0, 'staging', ...words), /deleted 237 keys/);
+  await desk.run(0, 'staging', ...words);
+  assert.deepEqual(await target.clients[0]!.keys('*'), ['cart:1']);
+});
+
 test('what an older version cannot hold is named, and all else arrives', async () => {
   const [source, target] = await Promise.all([single('redis-8.8'), single('redis-6.2')]);
   await fill(source, 10, true);

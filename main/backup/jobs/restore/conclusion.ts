@@ -12,6 +12,7 @@ import type { EndedRun } from '../../../steps/step.ts';
 import { runbookOffer } from '../../../steps/make-steps.ts';
 import { sideBySideDatabase } from '../../mongo/in-place/restore-names.ts';
 import type { ReplacedData } from '../../../../shared/model/runs/conclusion.ts';
+import { REMOVED_NEWER } from './redis.ts';
 
 const text = textsOf<RestoreWords>();
 const MOST_NAMES = 3;
@@ -43,8 +44,14 @@ export function concludeRestore(
 ): RunConclusion | undefined {
   // These tell of suspended TTLs, skipped keys, and what was compared.
   const keySteps = ['mongo-index', 'redis-restore', 'prove'];
-  if (mongo === null)
-    return measures['keys'] && { keySteps, sentence: text('result.redis', { keys: measures['keys'].value }) };
+  if (mongo === null) {
+    const [keys, removed = 0] = [measures['keys']?.value, recorded(REMOVED_NEWER)];
+    if (keys === undefined) return undefined;
+    return {
+      keySteps,
+      sentence: removed > 0 ? text('result.redis.removed', { keys, removed }) : text('result.redis', { keys }),
+    };
+  }
   const made = recorded(RESTORED);
   if (!made?.collections.length || restored === undefined) return undefined;
   const { collections, sinceMs, documents, copy } = made;

@@ -31,6 +31,7 @@ import type { RestoreWords } from '../word-keys.ts';
 import { generalWarning } from '../../../steps/make-steps.ts';
 import { ownershipOfManifest } from '../../stores/planned-copy.ts';
 import { addedCollectionsWarnings } from '../../../inventory/affected/words.ts';
+import { rescueOwnerOf } from '../../../../shared/model/backup.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -199,7 +200,10 @@ function redisChange({ redis }: Manifest, { conflict, ...part }: RedisRestoreOpt
     where: 'Redis',
     now: database === null ? text('change.redis.nowEverywhere') : text('change.redis.nowIn', { database }),
     after: isPart
-      ? text(`change.redis.part.${conflict}`, { pattern: part.keys ?? '*', database: part.database ?? '*' })
+      ? text(`change.redis.part.${part.removesNewer ? 'removes' : conflict}`, {
+          pattern: part.keys ?? '*',
+          database: part.database ?? '*',
+        })
       : text(`change.redis.${conflict}`, { keys }),
   };
 }
@@ -227,7 +231,9 @@ async function warnings(context: JobContext, manifest: Manifest, data: RestorePl
   // The checks report a Redis that cannot be read.
   const nodes = data.redis && redis ? await readPersistenceModes(redis).catch(() => []) : [];
   return [
-    ...(profileId === profile.id ? [] : [text('warning.otherProfile', { profileId })]),
+    ...([profile.id, rescueOwnerOf(profile.id)].includes(profileId)
+      ? []
+      : [text('warning.otherProfile', { profileId })]),
     ...(ownership === 'presumed' ? [text('warning.presumed')] : []),
     ...(data.mongo && mongo?.unconfirmed ? [text('warning.unconfirmed')] : []),
     ...(data.mongo?.mode === 'in-place' ? [inPlaceWarning(data.mongo), generalWarning(text('warning.linkDrops'))] : []),

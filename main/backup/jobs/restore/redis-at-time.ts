@@ -31,6 +31,7 @@ import { backupRedisFunctionCount } from './plan.ts';
 import {
   compareRedisRestoreStep,
   checkKeyConflicts,
+  REMOVED_NEWER,
   REMOVED_OF_QUEUES,
   restoreRedisFunctionsStep,
   restoreRedisKeysStep,
@@ -188,7 +189,9 @@ export const removeNewer = (data: RestorePlanData): ActStep =>
         withoutQueues(await keyRestoreOptions(context, data), whole),
       );
       if (covers === 'part') await context.missing('redis-newer', wordingToText(errorPart('between.slots-moved')));
-      return text('redisNewer.done', { keys: keys + (context.recorded(REMOVED_OF_QUEUES) ?? 0) });
+      const removed = keys + (context.recorded(REMOVED_OF_QUEUES) ?? 0);
+      await context.record(REMOVED_NEWER, removed);
+      return text('redisNewer.done', { keys: removed });
     },
   });
 

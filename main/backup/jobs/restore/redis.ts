@@ -37,6 +37,7 @@ const text = textsOf<RestoreWords>();
 
 const SKIPPED = journalKey<number>('redis-skipped');
 const LEFT = journalKey<number>('redis-left');
+export const REMOVED_NEWER = journalKey<number>('redis-newer-keys');
 export const REMOVED_OF_QUEUES = journalKey<number>('redis-removed-of-queues');
 
 /** Concurrent client writes cannot explain a larger share of keys that differ from the backup. */
@@ -126,9 +127,12 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
       await context.record(LEFT, keysIn(left.filter(({ why }) => why !== 'large' && why !== 'database')));
       context.measure('keys', { label: text('measure.keys'), value: restored, unit: 'count' });
       const figures = { restored, skipped, expired, left: keysIn(left) };
-      const { keys: pattern = '*', database, removesNewer } = data.redis!;
+      const { keys: pattern = '*', database, removesNewer, time } = data.redis!;
+      // The plan has matched the pattern with those that a copy saved, so it is not mistyped.
+      const undoesCopy = removesNewer && !time;
       const isUnmatched =
         (pattern !== '*' || database !== undefined) &&
+        !undoesCopy &&
         !context.recorded(RESTORED_QUEUES) &&
         Object.values(figures).every((count) => count === 0);
       // With `removesNewer`, a pattern may be meant for keys that did not exist then.

@@ -6,7 +6,7 @@ import type { PlanOutcome } from '../../../../../shared/model/run.ts';
 import { type KeyAfter, textsOf, type Text } from '../../../../../shared/text.ts';
 import { planRedisPitr } from '../../../recovery/planner.ts';
 import { estimateRestoreDuration } from '../../../restore/timing.ts';
-import { collectionsToRestore, type RestorePlanData } from '../../../restore/plan/choice.ts';
+import { collectionsToRestore, type RedisRestoreOptions, type RestorePlanData } from '../../../restore/plan/choice.ts';
 import {
   countExpiredBackupKeys,
   forecastTtlExpiry,
@@ -19,6 +19,9 @@ import type { JobContext } from '../../../context.ts';
 import { inRestoreWords } from '../report.ts';
 import { redisClock } from '../../../../servers/redis/clock.ts';
 import type { RestoreWords } from '../../word-keys.ts';
+import { eachKeyNotInBackup } from '../../../redis/restore/newer-keys.ts';
+import type { OpenedBackup } from '../../../set/open-set.ts';
+import { compileKeyPattern } from '../../../../servers/redis/keys/key-pattern.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -100,7 +103,7 @@ async function mongoFigures(
 
 async function redisFigures(context: JobContext, data: RestorePlanData): Promise<Figures> {
   const { backups, profile, clock, signal } = context;
-  const { time } = data.redis!;
+  const { time, removesNewer } = data.redis!;
   const set = time
     ? (await planRedisPitr(backups, profile.id, time, signal)).histories[0]!.set
     : await openPlannedBackup(context, data);
@@ -109,7 +112,23 @@ async function redisFigures(context: JobContext, data: RestorePlanData): Promise
   const { keys, expired, isExact } = counts;
   const about = isExact ? '' : '.about';
   const restored = time ? count('keys.before', keys + expired) : count(`keys${about}`, keys);
-  return [...(time && restored.value === 0 ? [] : [restored]), ...loss(`expired${about}`, expired)];
+  const newer = removesNewer && !time && !context.isConfirmed ? await countNewerKeys(context, set, data.redis!) : 0;
+  return [
+    ...(time && restored.value === 0 ? [] : [restored]),
+    ...loss(`expired${about}`, expired),
+    ...loss('newer', newer),
+  ];
+}
+
+/** A restore to a point in time knows them only after the replay, which its dry run makes. */
+async function countNewerKeys(
+  { redis, clock, signal }: JobContext,
+  set: OpenedBackup,
+  { keys = '*', database }: RedisRestoreOptions,
+): Promise<number> {
+  const chosen = { set, inSet: set.manifest.redis!, filter: compileKeyPattern(keys), database: database ?? null };
+  const target = { redis: redis!, clock: await redisClock(redis!, clock), shiftsToMs: null };
+  return (await eachKeyNotInBackup({ ...chosen, ...target, signal, onKeys() {} })).value;
 }
 
 function ttlWarnings({ mongo }: RestorePlanData, { names, mayHaveCausedLoss }: TtlExpiryForecast): readonly Text[] {
