@@ -63,6 +63,8 @@ export interface Job<Of extends Site = Site> {
   readonly spared: Readonly<Record<string, string>>;
   readonly offersWayBack?: true;
   readonly renames?: true;
+  /** What the manual names for a run that a hazard has stopped in mid-work. One that could foresee its hazard may not need it. */
+  readonly repair?: readonly string[];
   /** What the manual says of a job that cannot be resumed. */
   readonly afterKill?: 'start again' | 'leave it';
   prepare(scene: Scene<Of>): Promise<Prepared>;
@@ -191,7 +193,8 @@ export async function playCell(job: Job, hazard: Hazard, stage: Stage): Promise<
   const hasChanged = judge.differing(written('target'), evidence.after).length > 0;
   const ofTheManual = ways.length === 0 && hasChanged && prepared.wayBack?.(ended);
   if (ofTheManual) ways.push(ofTheManual);
-  for (const way of [...(await printed(CLEAN_UP)), ...ways])
+  const repairs = job.repair && hazard.strike && ended.code !== 0 ? [job.repair] : [];
+  for (const way of [...(await printed(CLEAN_UP)), ...repairs, ...ways])
     codes.push((await finish(marsad.start(...way))).code ?? 'killed');
   const check = ways.length > 0 ? judge.notBack : ended.code !== 0 && judge.neitherOldNorNew;
   const kept = [...writes.target].map(([name, value]) => {

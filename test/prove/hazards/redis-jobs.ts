@@ -210,6 +210,8 @@ const slotJob = (
 ): RedisJob => ({
   covers: [id],
   topology: 'cluster',
+  // A slot of which some keys have moved has to stay open.
+  repair: ['run', 'redis.repair-slots'],
   work: { target: { direction: 'sent', pattern: /\nKEYS\r\n\$\d+\r\n(cart|other):/, matches: 6 } },
   needs: { target: ['migrate', 'restore-asking', 'cluster|setslot', 'cluster|getkeysinslot'] },
   spared: {
