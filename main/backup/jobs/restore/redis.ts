@@ -96,7 +96,7 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
       if (evicted !== undefined) await context.record(EVICTED, evicted);
       if (counters !== undefined) await context.record(COUNTERS, counters);
       let isRepeated = wasBegun;
-      const { expired, left, removed, ...replied } = await restoreKeys({
+      const { expired, left, removed, mayHaveSkippedOwn, ...replied } = await restoreKeys({
         ...options,
         mayEvict: data.redis!.whenFull === 'go-on',
         whole,
@@ -107,7 +107,8 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
         },
       });
       if (removed > 0) await context.record(REMOVED_OF_QUEUES, removed);
-      const own = isRepeated && replied.skipped > 0 ? await countOwnAmongSkipped(context, replied) : 0;
+      const own =
+        mayHaveSkippedOwn || (isRepeated && replied.skipped > 0) ? await countOwnAmongSkipped(context, replied) : 0;
       const [restored, skipped] = [replied.restored + own, replied.skipped - own];
       for (const [index, { why, ...values }] of left.entries())
         await context.missing(`redis-${why}-${index}`, text(`redis.left.${why}`, { ...values }));

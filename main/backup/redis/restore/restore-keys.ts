@@ -28,6 +28,8 @@ export interface RestoredKeys {
   readonly restored: number;
   /** They existed already and were left alone. */
   readonly skipped: number;
+  /** The reply for a skipped key was lost once, so this restore may have written that key itself. */
+  readonly mayHaveSkippedOwn: boolean;
   /** They had expired before the restore. */
   readonly expired: number;
   /** Newer keys of the queues that were replaced. */
@@ -63,7 +65,7 @@ export async function restoreKeys(options: RestoreKeysOptions): Promise<Restored
 }
 
 async function restoreOnce(options: RestoreKeysOptions, writes: KeyWrites): Promise<RestoredKeys> {
-  let [restored, skipped, expired] = [0, 0, 0];
+  let [restored, skipped, expired, mayHaveSkippedOwn] = [0, 0, 0, false];
   const { clock, conflict, set } = options;
   const held = options.whole?.queues.length ? new HeldQueues(options, options.whole, writes) : null;
   const left = new RefusedKeys<UnrestoredKeys['why']>();
@@ -75,6 +77,7 @@ async function restoreOnce(options: RestoreKeysOptions, writes: KeyWrites): Prom
     (result, key, again) => {
       if (typeof result === 'number' || (result === 'exists' && again && conflict !== 'skip'))
         return void (restored += 1);
+      mayHaveSkippedOwn ||= result === 'exists' && again;
       if (result === 'exists' && conflict === 'skip') return void (skipped += 1);
       if (result === 'exists')
         throw appError('conflict', 'backup.came-into-being-while-restore', { of: `key ${printableKeyName(key())}` });
@@ -129,5 +132,5 @@ async function restoreOnce(options: RestoreKeysOptions, writes: KeyWrites): Prom
   await writes.flush();
   for (const chosen of large) if (mayHoldJobs(chosen.type)) await sendLarge(chosen);
   if (restored + skipped === 0 && firstRefusal) throw firstRefusal;
-  return { restored, skipped, expired, removed: held?.removed ?? 0, left: left.reasons };
+  return { restored, skipped, mayHaveSkippedOwn, expired, removed: held?.removed ?? 0, left: left.reasons };
 }
