@@ -36,6 +36,9 @@ export class FailoverWatch {
   /** The replication id of each primary that answered the last reading. A restart or a promotion changes it. */
   #histories: ReadonlyMap<string, string> = new Map();
 
+  /** The last answer of `isKept` was false, so a recent reading may still name the old primary. */
+  #hasChanged = false;
+
   /** `reading` is of the servers before the first write. */
   constructor(watched: Watched, reading: RedisReading) {
     this.#watched = watched;
@@ -51,7 +54,7 @@ export class FailoverWatch {
   /** Gives the replicas some time to get what was written. Returns false if a failover or a restart may have lost it. */
   async isKept(pipes: NodePipes): Promise<boolean> {
     const [before, wasCut] = [this.#histories, pipes.hasLostConnection];
-    const options = { isExact: true, maxAgeMs: wasCut ? 0 : READING_AGE_MS };
+    const options = { isExact: true, maxAgeMs: wasCut || this.#hasChanged ? 0 : READING_AGE_MS };
     const { live, named, rivals } = this.#note(await retry(() => this.#watched.redis.read(options), WHILE_LATE));
     // A broken link loses nothing that the same primary has confirmed.
     const isSame = (node: string): boolean =>
@@ -71,6 +74,7 @@ export class FailoverWatch {
     const isKept =
       acknowledged !== null && (await Promise.all(kept)).every(Boolean) && wasCut === pipes.hasLostConnection;
     this.mayHaveLostEarlier ||= wasAhead && !isKept;
+    this.#hasChanged = !isKept;
     return isKept;
   }
 
