@@ -133,6 +133,16 @@ test('what would have expired by now stays away, and what expired because of the
   assert.equal(merged(hash('a=1 b=2'), hash('a=1=25000 b=2'), 'HDEL k a', hash('b=2')), '{ b: 2 } !a');
 });
 
+test('an expiry that MIGRATE has shifted is still the mistake’s, and one that a client has set is not', () => {
+  const expiryAfter = (before: Key, later: string, nowMs: number) => {
+    const { result, conflicts } = merge(before, text('a', 90_000), later, text('a', nowMs));
+    return [result!.expiresAtMs, conflicts.length];
+  };
+  assert.deepEqual(expiryAfter(text('a'), '', 90_003), [null, 0]);
+  assert.deepEqual(expiryAfter(text('a', 60_000), '', 90_003), [60_000, 0]);
+  assert.deepEqual(expiryAfter(text('a'), 'pexpireat k 90003', 90_003), [90_003, 1]);
+});
+
 test('a large merge is written in parts', () => {
   const members = Array.from({ length: 20_000 }, (_, index) => `${index}=1`).join(' ');
   const { now, result } = merge(hash(members), null, 'hset k new 1', hash('new=1'));

@@ -85,7 +85,8 @@ export class KeyMerge {
     if (changes === null) return { result: now, conflicts: now === null ? [] : [KEY_EXPIRY_PATH] };
     const merged = changes.reduceRight((result: Key, change) => this.#takeBack(change, result), now);
     const hasLaterWrites = (): boolean =>
-      this.#all.first() < Infinity || !isSameKeyPart(changes.at(-1)!.after, now, ROOT_FIELD_PATH, this.#time.slackMs);
+      this.#all.first() < Infinity ||
+      !isSameKeyPart(changes.at(-1)!.after, now, ROOT_FIELD_PATH, this.#untouchedSlackMs);
     let result = merged;
     if (result !== null && (now === null || (result.expiresAtMs ?? Infinity) < (now.expiresAtMs ?? Infinity))) {
       if (now === null || !hasLaterWrites()) result = this.#hasExpired(result) ? null : result;
@@ -316,7 +317,7 @@ export class KeyMerge {
     const isOverruled =
       oldWins && before !== null && later.last(REPLACING) > 0 && !isSameContent(before.content, contentOf(after));
     if (isSameTime(old, bad, slackMs) && !isOverruled) return current;
-    if (oldWins || (!isRenewed && isSameTime(bad, current, slackMs))) return old;
+    if (oldWins || (!isRenewed && isSameTime(bad, current, this.#untouchedSlackMs))) return old;
     this.#isUnexplained ||= !isRenewed;
     // A key that clients have built again has the expiry that they would have given the old one.
     if (after !== null || !later.has('expiry') || later.last(REPLACING) > 0 || mayKeepExpiry({ before, after }, later))
@@ -332,6 +333,11 @@ export class KeyMerge {
     const isMerged =
       later.last(['merge'], member) > Math.max(later.last(REPLACING), decided(['set-members', 'remove-members']));
     return !isMerged && Math.max(later.last(effects), decided([...NAMING, 'increment'])) <= forcedUpTo;
+  }
+
+  /** MIGRATE sends an expiry as a duration, so that of a key which no client has touched may have shifted. */
+  get #untouchedSlackMs(): number {
+    return Math.max(this.#time.slackMs, CLOCK_SLACK_MS);
   }
 
   #after(position: number): LaterKeyWrites {
