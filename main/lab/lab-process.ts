@@ -10,7 +10,7 @@ import { writeLabRecord, type LabProgress, type LabRecord, type ReportLabProgres
 import { labProfile, startLabSentinels, startLabServers } from './lab-servers.ts';
 import type { SupervisorOptions } from './lab-shape.ts';
 import { labWords } from './lab-words.ts';
-import type { LabLoadSwitch } from './load/load.ts';
+import { createLabLoadSwitch, type LabLoadSwitch } from './load/load-switch.ts';
 import type { ServerHandle } from './servers/server-process.ts';
 import {
   labFolderFromArgv,
@@ -62,7 +62,7 @@ function createLab(folder: string, supervision: SupervisorCallbacks): Supervised
 
   async function start(wanted: SupervisorOptions, load: Load): Promise<LabLoadSwitch | null> {
     const servers = await startLabServers({ folder, options: wanted, report, onSpawn, nowMs: Date.now() });
-    const theLoad = wanted.scratch ? null : (await import('./load/load.ts')).createLabLoadSwitch(servers, wanted.size);
+    const theLoad = wanted.scratch ? null : createLabLoadSwitch(servers, wanted.size);
     await theLoad?.set(load);
     report('load', 'done', labWords(load === 'on' ? 'loadOn' : 'loadOff'));
     if (record.status === 'starting') await update({ status: 'ready', profile: labProfile(folder, servers), load });

@@ -27,7 +27,9 @@ import { buildCommit, COMMIT_FILE } from '../../kit/files/source-stamp.mjs';
  * loaded, and several read files beside their own.
  */
 const BUNDLED = new Set([
+  '@agendajs/mongo-backend',
   '@mongodb-js/shell-bson-parser',
+  'agenda',
   'commander',
   'croner',
   'cronstrue',

@@ -14,6 +14,8 @@ const IN_SOME_PACKAGES = [
   [/^bson$/, /^lib\/bson\.(?:bundle|rn)\./],
   // tar-stream uses these only on the runtime Bare.
   [/^bare-/, /^prebuilds$/],
+  [/^date\.js$/, /^dist$/],
+  [/^luxon$/, /^(?:src|build\/(?:amd|cjs-browser|global))$/],
   [/^fontkit$/, /^(?:src|dist\/browser.*)$/],
   [/^pdfkit$/, /^js\/pdfkit\.(?:standalone|browser)\./],
   [/^playwright-core$/, /^lib\/vite$/],

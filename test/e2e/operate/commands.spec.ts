@@ -97,9 +97,7 @@ for (const language of ['en', 'ar'] as const)
         await button(page, words['watch.start']).click();
         await untilSeen('story:*', 'DEL', 'story:1');
         await expect(button(page, words['watch.start'])).toBeVisible({ timeout: 60_000 });
-        await expect(
-          page.getByRole('list', { name: 'marsad-lab-load' }).getByText('GET', { exact: true }),
-        ).toBeVisible();
+        await expect(page.getByRole('list', { name: 'storefront' }).getByText('GET', { exact: true })).toBeVisible();
         await checked('monitor');
         await page.getByText(words['askMode.messages']).click();
         await field(page, words['watch.channel']).fill('news');

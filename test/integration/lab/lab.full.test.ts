@@ -66,11 +66,14 @@ test('a full lab: servers answer, data are there, the load lives through a failo
   const mongo = await new MongoClient(
     `mongodb://${lab.profile.mongo!.seeds.join(',')}/?replicaSet=${lab.profile.mongo!.replicaSet}`,
   ).connect();
+  servers.lifetime.add(() => mongo.close());
   const database = mongo.db('almashooq');
+  await waitFor(() => database.collection('jobs').findOne(), { what: 'the checkout queues a job' });
   const names = (await database.listCollections().toArray()).map(({ name }) => name).sort();
   assert.deepEqual(names, [
     'audit_log',
     'carts',
+    'jobs',
     'notifications',
     'orders',
     'products',
@@ -106,6 +109,15 @@ test('a full lab: servers answer, data are there, the load lives through a failo
   const inserts = async (): Promise<number> => (await database.command({ serverStatus: 1 }))['opcounters'].insert;
   const insertsBefore = await inserts();
   await waitFor(async () => (await inserts()) > insertsBefore);
+  const applications = async (): Promise<readonly string[]> => {
+    const connected = database
+      .admin()
+      .command({ currentOp: 1, $all: true, appName: { $exists: true }, 'clientMetadata.driver.name': 'nodejs' });
+    return [...new Set<string>((await connected)['inprog'].map(({ appName }: { appName: string }) => appName))].sort();
+  };
+  await waitFor(async () => (await applications()).join() === 'checkout,order-worker,sales-report,storefront');
+  await database.collection('jobs').updateMany({}, { $set: { nextRunAt: new Date() } });
+  await waitFor(() => database.collection('orders').findOne({ orderNumber: /^order-live/, orderStatus: 'confirmed' }));
   const victim = status.servers.find((server) => server.port === redisPorts[0])!;
   process.kill(victim.pid, 'SIGKILL');
   await waitFor(() => withRedis(redisPorts[3]!, async (client) => (await client.role())[0] === 'master'), {
@@ -120,6 +132,7 @@ test('a full lab: servers answer, data are there, the load lives through a failo
 
   await setLabLoad(options.paths, 'off');
   assert.equal((await labStatus(options.paths)).load, 'off');
+  await waitFor(async () => (await applications()).length === 0, { what: 'the applications disconnect' });
   const quiet = await statOf(redisPorts[1]!, 'keyspace_hits');
   await new Promise((resolve) => setTimeout(resolve, 500)); // half a second of a running load is more than a hundred hits
   assert.equal(await statOf(redisPorts[1]!, 'keyspace_hits'), quiet);
