@@ -93,11 +93,12 @@ export interface Part {
 }
 
 export function withoutPart(cells: readonly Cell[], { cells: own, sessions }: Part): readonly Cell[] {
+  if (own.length === 0) return [...cells];
   const times = new Set(own.map(({ fromMs }) => fromMs));
-  return cells.flatMap((cell) => {
-    if (!times.has(cell.fromMs)) return [cell];
-    return sessions ? ofSessions([cell], (session) => !sessions.includes(session)) : [];
-  });
+  if (!sessions) return cells.filter(({ fromMs }) => !times.has(fromMs));
+  return cells.flatMap((cell) =>
+    times.has(cell.fromMs) ? ofSessions([cell], (session) => !sessions.includes(session)) : [cell],
+  );
 }
 
 export const alsoIn = (cells: readonly Cell[], others: readonly Cell[]): readonly Cell[] =>
