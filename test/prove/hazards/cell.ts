@@ -42,6 +42,8 @@ export interface Prepared {
   isWhole?(): Promise<boolean>;
   /** The way back that the manual names, where the run prints none. */
   wayBack?(ended: Ended): readonly string[] | undefined;
+  /** Of a way back that restores a pattern: the entries that it may put back, also where the job has left them alone. */
+  readonly restores?: RegExp;
   /** Of a way back that merges fields: an old entry with the application's write. */
   merged?(old: string): string;
   /** Of a comparison: the entries that it covers. */
@@ -201,6 +203,7 @@ export async function playCell(job: Job, hazard: Hazard, stage: Stage): Promise<
     const old = ways.length > 0 && before.target.get(name);
     return [name, (old && prepared.merged?.(old)) || value] as const;
   });
+  if (ways.length > 0 && prepared.restores) goals.push(only(prepared.restores, before.target));
   if (check) faults.push(...check({ ...evidence, writes: new Map(kept), after: await target.dump() }));
 
   const how = `${hazard.arrange?.length === 2 ? `without ${need}, ` : ''}exit codes ${codes.join(', ')}`;

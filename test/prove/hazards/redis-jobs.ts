@@ -99,6 +99,7 @@ const copy = (existing: string, words: string[], isAll = false): RedisJob => ({
       words: ['run', ...job],
       goal: (before, from) =>
         new Map([...brought(existing, names, before, from)].filter(([name]) => !(isNamed && name.startsWith('5 ')))),
+      restores: names,
       wayBack({ json }) {
         const set = json?.result?.['rescued'];
         const back = [`redisKeys=${patterns}`, 'redisDatabase=0', 'redisConflict=replace', 'redisNewer=remove'];
