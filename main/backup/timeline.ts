@@ -2,8 +2,4 @@
 // driver only to read the oplog around a mark.
 
 export { listBackedUpDeployments } from './recovery/offers/deployments.ts';
-export {
-  type BackupTimelineReader,
-  createBackupTimelineReader,
-  recentDataLossEvents,
-} from './timeline/read-timeline.ts';
+export { type BackupTimelineReader, createBackupTimelineReader, readRecentLosses } from './timeline/read-timeline.ts';

@@ -115,6 +115,25 @@ export interface RecoveryOmission {
   readonly count: number;
 }
 
+/**
+ * What a burst of Redis commands did to one key, or to the fields that it named.
+ * - `created`: nothing was there before.
+ * - `unchanged`: the value is the same, and expires no earlier.
+ * - `refreshed`: an expiring value was replaced by another expiring value, as in a cache.
+ * - `job`: it changed while a queue took or removed its job.
+ * - `unclear`: an expiring value was deleted early, or the old value could not be read.
+ * - `lost`: any other value was deleted, replaced or made to expire.
+ */
+export type WriteOutcome = 'created' | 'unchanged' | 'refreshed' | 'job' | 'unclear' | 'lost';
+
+export interface BurstSample {
+  readonly found: Readonly<Record<WriteOutcome, number>>;
+  /** Each sampled key stands for this many. */
+  readonly scale: number;
+  /** How many such writes the applications usually send in the time of the burst. */
+  readonly usualCount: number;
+}
+
 export interface DataLossEvent extends DestructiveWriteMark {
   readonly kind: Exclude<DestructiveWriteKind, 'slot-move'>;
   readonly database: TimelineDatabaseKind;
@@ -125,6 +144,10 @@ export interface DataLossEvent extends DestructiveWriteMark {
   readonly families?: readonly string[];
   /** Of a bulk change: the id of its largest group of writes. It tells the event from another at the same time. */
   readonly group?: string;
+  /** Of a recent bulk change in Redis: what a sample of its keys held before it. Absent where the keys were not looked up. */
+  readonly sample?: BurstSample;
+  /** The store is still being read for its names or its sample. */
+  readonly isBeingRead?: boolean;
   /** How many groups of writes around it may belong to it or not. */
   readonly unsure?: number;
   /** The first of those writes, if it came before the event. A restore to just before the event keeps it. */

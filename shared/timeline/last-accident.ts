@@ -12,14 +12,9 @@ export function eventsOfLastAccident<Event extends DataLossEvent>(recent: readon
       mark ===
       recent.find((each) => each.database === mark.database && isBulkWriteEvent(each) === isBulkWriteEvent(mark)),
   );
-  // Beside another event, a bulk write to Redis is mostly the application filling its cache again.
-  const loss = latest.find((mark) => !isBulkWriteEvent(mark)) ?? latest.find(({ database }) => database === 'mongo');
+  const loss = latest.find((mark) => !isBulkWriteEvent(mark)) ?? latest[0];
   const chosen = latest.filter(
-    (mark) =>
-      !loss ||
-      !isBulkWriteEvent(mark) ||
-      (mark.database === 'mongo' &&
-        (mark === loss || Math.max(loss.atMs - mark.toMs, mark.atMs - loss.atMs) <= TOGETHER_MS)),
+    (mark) => !isBulkWriteEvent(mark) || Math.max(loss!.atMs - mark.toMs, mark.atMs - loss!.atMs) <= TOGETHER_MS,
   );
   // A statement that stalls on a busy server leaves several marks. Reverting only the last would leave some of its writes.
   for (const mark of recent)

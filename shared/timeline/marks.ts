@@ -1,6 +1,8 @@
 // From the marks of slices to the events that an operator sees. The engine adds what undoes each (main/backup/recovery/offers).
 
-import type { DataLossEvent } from '../model/timeline.ts';
+import { limits } from '../limits.ts';
+import type { Health } from '../model/health.ts';
+import type { DataLossEvent, WriteOutcome } from '../model/timeline.ts';
 import { formatExactUtcTime } from '../backups/moment.ts';
 import { someOf, type Text } from '../text.ts';
 import { viewText } from '../views/view.ts';
@@ -80,8 +82,28 @@ export function isBulkWriteEvent({ kind }: Pick<DataLossEvent, 'kind'>): boolean
 }
 
 /** False for what a run of Marsad has written, or has taken back. */
-export function isAccident({ run, revertRun, revertedBy }: DataLossEvent): boolean {
+export function isByClients({ run, revertRun, revertedBy }: DataLossEvent): boolean {
   return !run && !revertRun && !revertedBy;
+}
+
+/** A flush, a drop and MongoDB's writes show by themselves that data is gone. A burst in Redis needs its sample. */
+export function lossVerdictOf(event: DataLossEvent): 'loss' | 'no-loss' | 'unknown' {
+  if (event.database === 'mongo' || !isBulkWriteEvent(event)) return 'loss';
+  const size = sizeOfSample(event);
+  if (size === 0) return 'unknown';
+  const { found, scale, usualCount } = event.sample!;
+  // The applications' usual writes replace values too. What is lost beyond those has to be a bulk change by itself, or most of this one.
+  const isBulk = (sampled: number): boolean =>
+    sampled * scale - 2 * usualCount >= limits.bulkWrites || 2 * sampled > size;
+  return isBulk(found.lost) ? 'loss' : isBulk(found.lost + found.unclear) ? 'unknown' : 'no-loss';
+}
+
+const sizeOfSample = ({ sample }: DataLossEvent): number =>
+  Object.values(sample?.found ?? {}).reduce((sum, count) => sum + count, 0);
+
+export function healthOfEvent(event: DataLossEvent): Health {
+  const verdict = isByClients(event) ? lossVerdictOf(event) : 'no-loss';
+  return verdict === 'loss' ? 'critical' : verdict === 'unknown' ? 'unknown' : 'healthy';
 }
 
 /** The newest `most` of marks that are in order, newest first. Bursts get only the places that the others leave, but at least a fifth. */
@@ -142,12 +164,28 @@ export function describeEventRun({ run, revertRun }: DataLossEvent): readonly Te
   return run && !revertRun ? [viewText('timeline.mark.run', { runbook: run.runbookId, operator: run.operator })] : [];
 }
 
+/** Names the outcome that decides the verdict. */
+function describeSample(event: DataLossEvent): readonly Text[] {
+  if (event.database === 'mongo' || !isBulkWriteEvent(event) || !isByClients(event)) return [];
+  const size = sizeOfSample(event);
+  if (size === 0) return [viewText(event.isBeingRead ? 'timeline.sample.reading' : 'timeline.sample.none')];
+  const [{ found }, verdict] = [event.sample!, lossVerdictOf(event)];
+  const harmless: readonly WriteOutcome[] = ['created', 'unchanged', 'refreshed', 'job'];
+  const commonest = harmless.reduce((a, b) => (found[b] > found[a] ? b : a));
+  const outcome = verdict === 'loss' ? 'lost' : verdict === 'unknown' ? 'unclear' : commonest;
+  const named = [...new Set([outcome, 'lost'] as const)].filter((each) => found[each] > 0);
+  return named.map((each) => viewText(`timeline.sample.${each}`, { found: found[each], size }));
+}
+
 /** What to know before the event is reverted or restored. */
 export function describeEventNotes(event: DataLossEvent): readonly Text[] {
   const { unsure, earlierMs, mayGoOn, revertedBy, undoneBy } = event;
   if (revertedBy) return [viewText('timeline.mark.reverted', { run: revertedBy })];
+  // Nobody looks for the rest of an event that has lost nothing.
+  if (isByClients(event) && lossVerdictOf(event) === 'no-loss') return describeSample(event);
   return [
     ...describeEventRun(event),
+    ...describeSample(event),
     ...(mayGoOn ? [viewText('ledger.mayGoOn')] : []),
     ...(unsure ? [viewText('timeline.mark.unsure', { groups: unsure })] : []),
     ...(earlierMs ? [viewText('timeline.mark.earlier', { at: formatExactUtcTime(earlierMs) })] : []),

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import type { Clock } from '../../../shared/clock.ts';
 import type { DataLossEvent } from '../../../shared/model/timeline.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
+import type { NamedEvent } from '../revert/ledger/saved-events.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
 import { inRecognisedStore } from '../stores/store-answers.ts';
 
@@ -14,6 +15,9 @@ const KEPT_NOTES = 500;
 const MAX_NOTE_BYTES = 2 ** 20;
 /** A write reaches the log a little after the run has sent it, and clocks differ. */
 const CLOCK_SLACK_MS = 2000;
+
+/** No other run sends a flush, whichever keys it changes. */
+const FLUSHING_RUNBOOK = 'redis.command';
 
 /** The patterns of the collections and keys that a run changes. */
 export type DataChangeScope = Readonly<Record<DataLossEvent['database'], readonly string[]>>;
@@ -31,7 +35,7 @@ interface Period {
 
 const digest = (runId: string, name: string): string => hash('sha256', `${runId} ${name}`).slice(0, 16);
 
-function hashedNames(runId: string, patterns: readonly string[]): z.infer<typeof Names> {
+export function hashedNames(runId: string, patterns: readonly string[]): z.infer<typeof Names> {
   return patterns.map((pattern) => {
     const length = pattern.search(/[*?[\\]/);
     return length < 0 ? { hash: digest(runId, pattern) } : { hash: digest(runId, pattern.slice(0, length)), length };
@@ -63,10 +67,13 @@ export function noteDataChange(
     );
 }
 
-const covers = ({ fromMs, toMs }: Period, event: DataLossEvent): boolean =>
-  event.atMs >= fromMs - CLOCK_SLACK_MS && event.toMs <= toMs + CLOCK_SLACK_MS;
+const covers = (note: Period, writes: Period): boolean =>
+  writes.fromMs >= note.fromMs - CLOCK_SLACK_MS && writes.toMs <= note.toMs + CLOCK_SLACK_MS;
 
-/** The notes of the runs during which these events lie. Without its note, an event counts as a client's. */
+const overlaps = ({ fromMs, toMs }: Period, event: DataLossEvent): boolean =>
+  event.atMs <= toMs + CLOCK_SLACK_MS && event.toMs >= fromMs - CLOCK_SLACK_MS;
+
+/** The notes of the runs that were at work during these events. Without its note, an event counts as a client's. */
 export async function readDataChangeNotes(
   backups: BackupCatalogue,
   profileId: string,
@@ -76,7 +83,7 @@ export async function readDataChangeNotes(
   const readFrom = async (objects: ObjectStore, folder: string): Promise<void> => {
     for (const name of (await objects.folder(folder).sizes()).keys()) {
       const [fromMs = NaN, toMs = NaN] = name.split(/[-.]/).map(Number);
-      if (notes.has(name) || !events.some((event) => covers({ fromMs, toMs }, event))) continue;
+      if (notes.has(name) || !events.some((event) => overlaps({ fromMs, toMs }, event))) continue;
       const note = Note.safeParse(JSON.parse(String(await objects.get(`${folder}/${name}`, MAX_NOTE_BYTES))));
       if (note.success) notes.set(name, { ...note.data, fromMs, toMs });
     }
@@ -91,15 +98,24 @@ export async function readDataChangeNotes(
   return [...notes.values()];
 }
 
-/** The run whose time and patterns hold all of the event. A flush names no keys, so only a run on all of them explains it. */
-export function runThatWrote(notes: readonly DataChangeNote[], event: DataLossEvent): Run | undefined {
-  const names = event.collections ?? event.families ?? [''];
-  const found = notes.find(
-    (note) =>
-      covers(note, event) &&
-      names.every((name) =>
-        note[event.database].some((each) => each.hash === digest(note.runId, name.slice(0, each.length))),
-      ),
-  );
+/** The run that sent the writes of the event. The keys that expire later because of those writes are that run's too. */
+export function runThatWrote(notes: readonly DataChangeNote[], event: NamedEvent): Run | undefined {
+  const { database, kind, atMs, toMs, burst } = event;
+  const found = notes.find((note) => {
+    const has = (name: string): boolean =>
+      note[database].some((each) => each.hash === digest(note.runId, name.slice(0, each.length)));
+    // The pattern of a run may select only a part of a family.
+    const isOwn = (name: string): boolean => has(name) || (burst?.examples.get(name)?.every(has) ?? false);
+    return (
+      covers(note, burst ?? { fromMs: atMs, toMs }) &&
+      (!kind.startsWith('flush') || note.runbookId === FLUSHING_RUNBOOK) &&
+      (event.collections ?? event.families ?? ['']).every(isOwn)
+    );
+  });
   return found && { runId: found.runId, runbookId: found.runbookId, operator: found.operator };
+}
+
+/** Whether a run may have made this event, whose names are not read yet. */
+export function isDuringRun(notes: readonly DataChangeNote[], event: DataLossEvent): boolean {
+  return notes.some((note) => note[event.database].length > 0 && overlaps(note, event));
 }

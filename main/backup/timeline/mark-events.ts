@@ -4,18 +4,21 @@
 import type { Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { DataLossEvent } from '../../../shared/model/timeline.ts';
-import { dataLossEventId, isBulkWriteEvent } from '../../../shared/timeline/marks.ts';
-import type { SavedLogs } from '../revert/ledger/saved-events.ts';
+import { dataLossEventId, isBulkWriteEvent, isByClients } from '../../../shared/timeline/marks.ts';
+import type { NamedEvent, SavedLogs } from '../revert/ledger/saved-events.ts';
 import { revertThatTookBack, revertThatWrote, undoThatBroughtBack } from '../revert/earlier-reverts.ts';
 import { withTimeout } from '../../kit/within-time.ts';
-import { readDataChangeNotes, runThatWrote, type DataChangeNote } from '../run-notes/data-changes.ts';
+import { isDuringRun, readDataChangeNotes, runThatWrote, type DataChangeNote } from '../run-notes/data-changes.ts';
+import type { SampleKeeper } from './bursts/sample-keeper.ts';
 
+/** The Overview reports an event for this long. An older burst is not worth reading a whole backup for. */
+export const RECENT_MS = 30 * 60_000;
 const MOST_REMEMBERED = 5000;
 /** Without the key, or while the store fails, marks are shown without names. */
 const RETRY_MS = 30_000;
 
 interface Known {
-  readonly events: readonly DataLossEvent[];
+  readonly events: readonly NamedEvent[];
   /** So much of the log after the mark went into them. Later writes may still belong to the event, or show that others are usual. */
   readonly savedMs: number;
   readonly retryMs: number;
@@ -38,7 +41,8 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
   const known = new Map<string, Known>();
   const stop = new AbortController();
   let reading: Promise<void> | null = null;
-  lifetime.add(() => (stop.abort(), reading ?? undefined));
+  let samples: SampleKeeper | undefined;
+  lifetime.add(async () => void (stop.abort(), await Promise.all([reading, samples?.reading])));
 
   /** The board asks every few seconds. A bucket is asked again when the marks change, or when it has been listed again. */
   const ownWorkByListing = new WeakMap<object, OwnWork & { readonly key: string }>();
@@ -90,17 +94,35 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
           });
       }
     };
-    if (marks.some(isDue)) {
-      reading ??= read().finally(() => (reading = null));
-      await withTimeout(reading, { clock, timeoutMs: patienceMs }).catch(() => undefined);
-    }
-    const events = marks.flatMap((mark) => known.get(keyOf(mark))?.events ?? [mark]);
+    const endMs = clock.now() + patienceMs;
+    const waitFor = (work: Promise<void>): Promise<void> =>
+      withTimeout(work, { clock, timeoutMs: Math.max(1, endMs - clock.now()) }).catch(() => undefined);
+    if (marks.some(isDue)) await waitFor((reading ??= read().finally(() => (reading = null))));
+    // Without its names, an event may be a run's, and a burst cannot be looked up.
+    const unread = (mark: DataLossEvent): NamedEvent =>
+      isDuringRun(notes, mark) || (mark.database === 'redis' && isBulkWriteEvent(mark))
+        ? { ...mark, isBeingRead: true }
+        : mark;
+    const events = marks.flatMap((mark) => known.get(keyOf(mark))?.events ?? [unread(mark)]);
     // One slow command may have left several marks.
     const distinct = [...new Map(events.map((event) => [keyOf(event), event])).values()];
-    return distinct
+    const named = distinct
       .filter((event) => !distinct.some((whole) => whole !== event && isPartOf(event, whole)))
       .map((event) => withRun(withReverts(event, reverts[event.database]), notes))
       .sort((a, b) => b.atMs - a.atMs);
+
+    const recent = named.filter((event) => event.burst && isByClients(event) && event.toMs >= clock.now() - RECENT_MS);
+    if (recent.length > 0) {
+      const { SampleKeeper } = await import('./bursts/sample-keeper.ts');
+      (samples ??= new SampleKeeper(clock, stop.signal)).request(recent, logs);
+      if (samples.reading) await waitFor(samples.reading);
+    }
+    return named.map((event) => {
+      const { burst, ...shown } = event;
+      const taken = burst && samples?.find(event, logs);
+      if (taken?.sample) return { ...shown, sample: taken.sample };
+      return !taken && recent.includes(event) ? { ...shown, isBeingRead: true } : shown;
+    });
   };
 }
 
@@ -112,7 +134,7 @@ const isPartOf = ({ group, branch, atMs, toMs }: DataLossEvent, whole: DataLossE
   toMs <= whole.toMs &&
   toMs - atMs < whole.toMs - whole.atMs;
 
-function withReverts(event: DataLossEvent, reverts: SavedLogs['reverts']['mongo']): DataLossEvent {
+function withReverts(event: NamedEvent, reverts: SavedLogs['reverts']['mongo']): NamedEvent {
   const { unsure: _unsure, earlierMs: _earlierMs, mayGoOn: _mayGoOn, ...settled } = event;
   const period = { fromMs: event.atMs, toMs: event.toMs };
   if (event.group || !isBulkWriteEvent(event)) {
@@ -126,7 +148,7 @@ function withReverts(event: DataLossEvent, reverts: SavedLogs['reverts']['mongo'
   return revertRun ? { ...settled, revertRun } : event;
 }
 
-function withRun(event: DataLossEvent, notes: readonly DataChangeNote[]): DataLossEvent {
+function withRun(event: NamedEvent, notes: readonly DataChangeNote[]): NamedEvent {
   const run = runThatWrote(notes, event);
   return run ? { ...event, run } : event;
 }

@@ -18,21 +18,24 @@ import type {
   TimelineCoverage,
 } from '../../../shared/model/timeline.ts';
 import type { WriteActivity, DestructiveWriteMark, DestructiveWriteKind } from '../../../shared/timeline/activity.ts';
-import { isAccident, SAME_FLUSH_MS, toDataLossEvents, topDataLossEvents } from '../../../shared/timeline/marks.ts';
+import { isByClients, lossVerdictOf, toDataLossEvents, topDataLossEvents } from '../../../shared/timeline/marks.ts';
 import { timelineColumnIndexes, timelineWriteRates } from '../../../shared/timeline/rates.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { readOplogSlices } from '../recovery/read-coverage.ts';
 import { createOfferMaker } from '../recovery/offers/offers.ts';
 import { readSavedHistory } from '../recovery/planner.ts';
 import { readRedisSlices } from '../redis/stream/read-stream.ts';
-import { createMarkEventReader } from './mark-events.ts';
+import { createMarkEventReader, RECENT_MS } from './mark-events.ts';
 import { buildOplogSliceChains } from '../../../shared/backups/branches.ts';
 import { mongoTimelineCoverage, redisTimelineCoverage, replayProofSpans } from '../../../shared/timeline/lanes.ts';
 
 const MOST_LISTED = 100;
 const PATIENCE_MS = 2000;
-const RECENT_MS = 30 * 60_000;
-const LOSSES: ReadonlySet<DestructiveWriteKind> = new Set(['flushall', 'flushdb', 'drop', 'drop-database', 'updates']);
+const LOSSES: Readonly<Record<TimelineDatabaseKind, readonly DestructiveWriteKind[]>> = {
+  redis: ['flushall', 'flushdb', 'updates', 'deletes'],
+  // The oplog does not tell a client's deletes from those of a TTL index.
+  mongo: ['drop', 'drop-database', 'updates'],
+};
 
 interface Asked {
   readonly profileId: string;
@@ -116,25 +119,35 @@ export function createBackupTimelineReader({
   return Object.assign(read, { offersFor });
 }
 
+export interface RecentLosses {
+  /** The events by which clients have deleted or replaced data that existed. */
+  readonly losses: readonly TimelineMark[];
+  /** The store is still being read for an event that may be one of them. */
+  readonly isPending: boolean;
+}
+
 /** Joining a month of slices takes too long to do it every few seconds for nothing, so their headers are looked at first. */
-export async function recentDataLossEvents(
+export async function readRecentLosses(
   backups: BackupCatalogue,
   profileId: string,
   read: BackupTimelineReader,
   nowMs: number,
-): Promise<readonly TimelineMark[]> {
-  const isLoss = ({ kind, toMs }: DestructiveWriteMark): boolean => LOSSES.has(kind) && toMs >= nowMs - RECENT_MS;
-  const slices = await Promise.all([
+): Promise<RecentLosses> {
+  const mayBeLoss = (database: TimelineDatabaseKind, { kind, toMs }: DestructiveWriteMark): boolean =>
+    LOSSES[database].includes(kind) && toMs >= nowMs - RECENT_MS;
+  const [mongo, redis] = await Promise.all([
     readOplogSlices(backups.oplog, profileId),
     readRedisSlices(backups.stream, profileId),
   ]);
-  if (!slices.flat().some(({ activity }) => activity?.marks.some(isLoss))) return [];
+  const hasMark = (database: TimelineDatabaseKind): boolean =>
+    ({ mongo, redis })[database].some(({ activity }) => activity?.marks.some((mark) => mayBeLoss(database, mark)));
+  if (!hasMark('mongo') && !hasMark('redis')) return { losses: [], isPending: false };
   const { marks } = await read(backups, { profileId, lengthMs: RECENT_MS });
-  // Bulk writes that follow a flush fill the cache again, and are no new accident once the flush is reverted.
-  const flushes = marks.filter(({ kind, revertedBy }) => revertedBy && kind.startsWith('flush'));
-  const isRefill = ({ database, kind, atMs }: TimelineMark): boolean =>
-    database === 'redis' && kind === 'updates' && flushes.some(({ toMs }) => Math.abs(atMs - toMs) <= SAME_FLUSH_MS);
-  return marks.filter((mark) => mark.isRestorable && !isRefill(mark) && isAccident(mark) && isLoss(mark));
+  const open = marks.filter((mark) => mark.isRestorable && isByClients(mark) && mayBeLoss(mark.database, mark));
+  return {
+    losses: open.filter((mark) => !mark.isBeingRead && lossVerdictOf(mark) === 'loss'),
+    isPending: open.some(({ isBeingRead }) => isBeingRead),
+  };
 }
 
 function savedRedis(coverage: RedisPitrCoverage, all: readonly ReplStreamSlice[]): Saved {

@@ -12,7 +12,7 @@ import {
 } from '../../../shared/model/timeline.ts';
 import {
   describeDataLossEvent,
-  isAccident,
+  healthOfEvent,
   describeEventNotes,
   restoreTimeBeforeEvent,
 } from '../../../shared/timeline/marks.ts';
@@ -98,7 +98,7 @@ export function registerTimeline(backups: Command): void {
       ...laneLines(lanes, draw),
       ...draw.section('timeline.marks', [
         ...marks.flatMap((mark) => [
-          `${draw.cell({ value: mark.atMs, as: 'time' })}  ${draw.health(isAccident(mark) ? 'critical' : 'healthy', describeDataLossEvent(mark))}`,
+          `${draw.cell({ value: mark.atMs, as: 'time' })}  ${draw.health(healthOfEvent(mark), describeDataLossEvent(mark))}`,
           ...describeEventNotes(mark).map((note) => `  ${draw.say(note)}`),
           // A script that runs the first printed revert must neither undo one nor repeat one that was undone.
           ...(mark.revertedBy

@@ -8,16 +8,17 @@ import { type TimelineServices, openBackupPreviewStream } from './preview.ts';
 export const feature: Feature<typeof timelineContract, TimelineServices> = {
   contract: timelineContract,
   async start(engine) {
-    const { recentDataLossEvents, createBackupTimelineReader } = await import('../../backup/timeline.ts');
+    const { readRecentLosses, createBackupTimelineReader } = await import('../../backup/timeline.ts');
     const read = createBackupTimelineReader(engine);
     return {
       'timeline.read': async (asked) => read((await engine.fleet.storesOf(asked.profileId)).backups, asked),
       'timeline.losses': async ({ profileId }) =>
-        recentDataLossEvents((await engine.fleet.storesOf(profileId)).backups, profileId, read, engine.clock.now()),
+        (await readRecentLosses((await engine.fleet.storesOf(profileId)).backups, profileId, read, engine.clock.now()))
+          .losses,
       async 'timeline.offers'({ profileId, marks }) {
         const { backups } = await engine.fleet.storesOf(profileId);
-        const recent = await recentDataLossEvents(backups, profileId, read, engine.clock.now());
-        const events = recent.filter((mark) => marks.includes(dataLossEventId(mark)));
+        const { losses } = await readRecentLosses(backups, profileId, read, engine.clock.now());
+        const events = losses.filter((mark) => marks.includes(dataLossEventId(mark)));
         // A burst that has grown since has another id, and the screen asks again.
         return events.length === marks.length
           ? read.offersFor(backups, profileId, events)

@@ -51,6 +51,7 @@ export class Recollection {
   readonly #ended = new AbortController();
   #timeline: BackupTimelineReader | undefined;
   #losses: readonly TimelineMark[] | undefined;
+  #hasUnreadEvents = false;
   #reading: Promise<void> | undefined;
   #readMs = -Infinity;
   readonly #tallies: Partial<Record<TallyEvent['area'], TallyWatch>> = {};
@@ -64,9 +65,11 @@ export class Recollection {
     sources.lifetime.add(() => void (this.#sharedMs !== undefined && sources.memory?.share(undefined)));
   }
 
-  /** True until the first reading of the losses has ended, and while a server is asked about one. */
+  /** True until the first reading of the losses has ended, and while a server or the store is asked about one. */
   get isPending(): boolean {
-    return this.#openQuestions > 0 || (this.#reading !== undefined && this.#losses === undefined);
+    return (
+      this.#openQuestions > 0 || this.#hasUnreadEvents || (this.#reading !== undefined && this.#losses === undefined)
+    );
   }
 
   /** Takes in a poll. */
@@ -116,7 +119,7 @@ export class Recollection {
   /** Reads the marks of continuous backup if that is due. Never rejects. */
   async readLosses(isWatched: boolean): Promise<void> {
     const { clock, memory, alertsOnDataLoss } = this.#sources;
-    const isWanted = memory && (isWatched || alertsOnDataLoss?.() || this.#losses?.length);
+    const isWanted = memory && (isWatched || alertsOnDataLoss?.() || this.#losses?.length || this.#hasUnreadEvents);
     if (isWanted && Math.abs(clock.now() - this.#readMs) >= LOSSES_EVERY_MS[isWatched ? 'watched' : 'forAlerts'])
       this.#reading ??= this.#read();
     await this.#reading;
@@ -125,11 +128,13 @@ export class Recollection {
   async #read(): Promise<void> {
     const { backups, profile, clock, lifetime, report } = this.#sources;
     try {
-      const { createBackupTimelineReader, recentDataLossEvents } = await import('../../backup/timeline.ts');
+      const { createBackupTimelineReader, readRecentLosses } = await import('../../backup/timeline.ts');
       if (lifetime.ended) return;
       this.#timeline ??= createBackupTimelineReader({ clock, lifetime });
-      this.#losses = await recentDataLossEvents(backups, profile.id, this.#timeline, clock.now());
+      const { losses, isPending } = await readRecentLosses(backups, profile.id, this.#timeline, clock.now());
+      [this.#losses, this.#hasUnreadEvents] = [losses, isPending];
     } catch (error) {
+      this.#hasUnreadEvents = false;
       // A store that cannot be read is a problem of its own.
       if (!(error instanceof AppError) && !lifetime.ended) report(error);
     } finally {

@@ -1,6 +1,9 @@
 // Before 7.0 Redis replicates a TTL as the client gave it, counted from now. Replayed later it would be too long, so it is counted from
 // its arrival instead, as a replica does.
 
+import type { ReplicatedCommand } from '../decoder/command-reader.ts';
+import type { KeyWrite } from '../decoder/commands.ts';
+
 type Word = Buffer | string;
 
 /** Commands that may hold a relative TTL. */
@@ -41,4 +44,16 @@ const FAR_MS = String(2 ** 45);
  */
 export function hpersistWorkaroundCommand([, key, ...fields]: readonly Buffer[]): readonly Word[] {
   return ['HPEXPIREAT', key!, FAR_MS, ...fields];
+}
+
+/** When the key expires after a write that decides its TTL. Null if never, or if the command does not tell. */
+export function expiryAfterWrite({ name, words, atMs }: ReplicatedCommand, { effect }: KeyWrite): number | null {
+  if (effect === 'delete') return null;
+  const all = (RELATIVE_TTL_COMMANDS.has(name) && withAbsoluteExpiry(name, words, atMs)) || words;
+  const word = (index: number): string => String(all[index]).toUpperCase();
+  const command = word(0);
+  if (command === 'PEXPIREAT' || command.startsWith('RESTORE')) return Number(word(2)) || null;
+  if (command === 'EXPIREAT') return 1000 * Number(word(2));
+  const unit = command === 'SET' ? all.findIndex((_, index) => index > 2 && /^[EP]XAT$/.test(word(index))) : -1;
+  return unit < 0 ? null : Number(word(unit + 1)) * (word(unit) === 'EXAT' ? 1000 : 1);
 }

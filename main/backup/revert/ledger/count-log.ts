@@ -177,7 +177,7 @@ export async function countStream(source: StreamToCount, periods: readonly TimeP
   const reaches = source.reaches.filter(({ base, toMs }) => base.atMs <= source.atMs && source.atMs <= toMs);
   const reach = reaches.findLast(({ base }) => base.atMs <= whole.fromMs) ?? reaches[0];
   const covered = coveredBy(ranges, reach ? [{ fromMs: reach.base.atMs, toMs: reach.toMs }] : []);
-  const shards = reach ? await startsOf(source, reach, whole.fromMs) : [];
+  const shards = reach ? await streamStartsNear(source, reach, whole.fromMs) : [];
   const tally = new WriteTally(
     periods.map((period) => widened(period, STALL_MS)),
     source.window,
@@ -213,7 +213,7 @@ export async function countStream(source: StreamToCount, periods: readonly TimeP
 }
 
 /** Only a reader that begins at the full backup knows the selected database before the next SELECT. Far from it, that is too much to read. */
-async function startsOf(
+export async function streamStartsNear(
   { backups, signal }: LogSource,
   { base, shards }: RedisRestorableRange,
   fromMs: number,

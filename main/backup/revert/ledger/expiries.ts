@@ -5,11 +5,9 @@
 import { limits } from '../../../../shared/limits.ts';
 import type { RedisRestorableRange } from '../../../../shared/model/redis-coverage.ts';
 import type { BackupCatalogue } from '../../catalogue.ts';
-import { readReplicatedCommands, type ReplicatedCommand } from '../../redis/decoder/command-reader.ts';
-import type { KeyWrite } from '../../redis/decoder/commands.ts';
-import { RELATIVE_TTL_COMMANDS, withAbsoluteExpiry } from '../../redis/replay/absolute-expiry.ts';
-import { readRdbSourceServer } from '../../redis/replay/history.ts';
-import { readRdbInPortions } from '../../redis/values/read-keys.ts';
+import { readReplicatedCommands } from '../../redis/decoder/command-reader.ts';
+import { expiryAfterWrite } from '../../redis/replay/absolute-expiry.ts';
+import { readBaseKeys } from '../../redis/replay/read-base.ts';
 import { CLOCK_SLACK_MS } from '../redis/key-merge.ts';
 import { mayHoldExpiries, shapeOfCommand } from './redis-writes.ts';
 import { shapeKeyOf, type Cell, type Series } from './tally.ts';
@@ -17,10 +15,11 @@ import { hullOf } from './traffic.ts';
 
 export async function countExpiries(
   backups: BackupCatalogue,
-  { base, shards }: RedisRestorableRange,
+  reach: RedisRestorableRange,
   all: readonly Series[],
   signal: AbortSignal,
 ): Promise<void> {
+  const { shards } = reach;
   const series = all.filter(({ shape }) => mayHoldExpiries(shape));
   const byShape = Map.groupBy(series, ({ shape }) => shapeKeyOf(shape));
   const { toMs } = hullOf(series.flatMap(({ cells }) => cells));
@@ -33,20 +32,15 @@ export async function countExpiries(
     else due.delete(name);
     return false;
   };
-  const set = await backups.open(base.id, { signal });
-  const starts = [];
-  for (const [shard, { baseShard, offset, pieces }] of shards.entries()) {
-    const file = baseShard === null ? null : set.manifest.redis!.shards[baseShard]!;
-    starts.push({ offset, pieces, database: (await readRdbSourceServer({ set, base: file })).database });
-    if (file && !file.snapshotFile)
-      await readRdbInPortions(
-        set,
-        file.file,
-        ({ database, key, expiresAtMs }) =>
-          expiresAtMs !== null && note(dueOfShards[shard]!, nameOf(database, key), expiresAtMs),
-        signal,
-      ).next(); // no key is wanted, so it reads to the end
-  }
+  const { starts } = await readBaseKeys(
+    backups,
+    reach,
+    {
+      wantsValue: ({ database, key, expiresAtMs }, shard) =>
+        expiresAtMs !== null && note(dueOfShards[shard]!, nameOf(database, key), expiresAtMs),
+    },
+    signal,
+  );
   const counts = new Map<Cell, number>();
   for await (const commands of readReplicatedCommands(backups.stream, starts, signal)) {
     if (commands[0]!.atMs > toMs) break;
@@ -62,7 +56,7 @@ export async function countExpiries(
           if (cell) counts.set(cell, (counts.get(cell) ?? 0) + 1);
         }
         if (['replace', 'delete', 'overwrite', 'expiry'].includes(write.effect))
-          note(due, name, expiryOf(command, write));
+          note(due, name, expiryAfterWrite(command, write));
       }
     }
   }
@@ -78,16 +72,4 @@ function cellAt(cells: readonly Cell[], atMs: number): Cell | undefined {
     else high = middle;
   }
   return cells[low]!.fromMs <= atMs && atMs <= cells[low]!.toMs ? cells[low] : undefined;
-}
-
-/** When the key expires after a write that decides its TTL. Null if never, or if the command does not tell. */
-function expiryOf({ name, words, atMs }: ReplicatedCommand, { effect }: KeyWrite): number | null {
-  if (effect === 'delete') return null;
-  const all = (RELATIVE_TTL_COMMANDS.has(name) && withAbsoluteExpiry(name, words, atMs)) || words;
-  const word = (index: number): string => String(all[index]).toUpperCase();
-  const command = word(0);
-  if (command === 'PEXPIREAT' || command.startsWith('RESTORE')) return Number(word(2)) || null;
-  if (command === 'EXPIREAT') return 1000 * Number(word(2));
-  const unit = command === 'SET' ? all.findIndex((_, index) => index > 2 && /^[EP]XAT$/.test(word(index))) : -1;
-  return unit < 0 ? null : Number(word(unit + 1)) * (word(unit) === 'EXAT' ? 1000 : 1);
 }

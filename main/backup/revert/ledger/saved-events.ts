@@ -3,17 +3,21 @@
 import { liveRedisBranch, redisReachesAlong } from '../../../../shared/backups/branches.ts';
 import { clusterTimeToMs, compareClusterTimes, minClusterTime } from '../../../../shared/backups/moment.ts';
 import type { OplogSlice } from '../../../../shared/model/coverage.ts';
-import type { RedisPitrCoverage, ReplStreamSlice } from '../../../../shared/model/redis-coverage.ts';
+import type { RedisPitrCoverage, ReplStreamSlice, TimePeriod } from '../../../../shared/model/redis-coverage.ts';
+import type { WriteGroup } from '../../../../shared/model/revert.ts';
 import type { DataLossEvent } from '../../../../shared/model/timeline.ts';
 import { exactNamePattern } from '../../../../shared/name-patterns.ts';
 import { isBulkWriteEvent } from '../../../../shared/timeline/marks.ts';
+import { OVERWRITING_COMMANDS } from '../../activity/write-shapes.ts';
 import { nextTurn } from '../../continuous/turns.ts';
 import type { RevertSummary } from '../undo/undo-log.ts';
 import { AROUND_MS, clockSkewOf, countOplog, countStream, type LogSource } from './count-log.ts';
 import { eventsOfMark, type CountedLog, type LoggedEvent } from './events.ts';
 import { boundsOf, ledgerOf } from './ledger.ts';
+import { hullOf } from './traffic.ts';
 
 const MARKS_AT_ONCE = 50;
+const EXAMPLES_OF_FAMILY = 20;
 const NEAR_MS = 60_000;
 
 export interface SavedLogs extends LogSource {
@@ -24,12 +28,23 @@ export interface SavedLogs extends LogSource {
   readonly reverts: Readonly<Record<DataLossEvent['database'], readonly RevertSummary[]>>;
 }
 
+/** An event with what the log says of its writes, which stays in the engine. */
+export interface NamedEvent extends DataLossEvent {
+  /** Of a bulk change in Redis: the writes that clients sent. The event also lasts for the expiries that they caused. */
+  readonly burst?: TimePeriod & {
+    readonly shapes: readonly string[];
+    readonly usualCount: number;
+    /** Some keys of each family. */
+    readonly examples: ReadonlyMap<string, readonly string[]>;
+  };
+}
+
 type Logs = Omit<SavedLogs, 'signal'>;
 
 const slicesOf = ({ branch }: DataLossEvent, { oplog }: Logs): readonly OplogSlice[] =>
   (branch === undefined ? [...oplog.values()][0] : oplog.get(branch)) ?? [];
 
-const reachesOf = ({ branch }: DataLossEvent, { redis }: Logs) =>
+export const reachesOf = ({ branch }: DataLossEvent, { redis }: Logs) =>
   redisReachesAlong(redis, branch ?? liveRedisBranch(redis));
 
 /** How much of the period after this mark is saved. */
@@ -68,7 +83,7 @@ export function batchesOfMarks(marks: readonly DataLossEvent[], logs: Logs): rea
 export async function readEventsOfMarks(
   marks: readonly DataLossEvent[],
   logs: SavedLogs,
-): Promise<readonly (readonly DataLossEvent[])[]> {
+): Promise<readonly (readonly NamedEvent[])[]> {
   const [first, periods] = [marks[0]!, marks.map(({ atMs, toMs }) => ({ fromMs: atMs, toMs }))];
   const log =
     first.before === undefined
@@ -85,7 +100,7 @@ export async function readEventsOfMarks(
           { ...logs, slices: slicesOf(first, logs), skewMs: clockSkewOf(first.atMs, first.before) },
           periods,
         );
-  const ofMarks: DataLossEvent[][] = [];
+  const ofMarks: NamedEvent[][] = [];
   for (const mark of marks) {
     await nextTurn();
     const events = eventsOfMark(log, mark).map((event) => described(log, mark, event, logs.reverts[mark.database]));
@@ -99,7 +114,7 @@ function described(
   mark: DataLossEvent,
   event: LoggedEvent,
   reverts: readonly RevertSummary[],
-): DataLossEvent {
+): NamedEvent {
   const { groups, mayGoOn } = ledgerOf(log, [event], { take: [], keep: [], reverts });
   const shapes = event.bursts.map(({ series }) => series.shape);
   const distinct = (names: readonly string[]): readonly string[] => [...new Set(names)].sort();
@@ -127,11 +142,33 @@ function described(
     count,
     ...(mark.database === 'mongo' && { before: afters.reduce(minClusterTime) }),
     ...(mark.database === 'mongo' && names.length > 0 && { collections: names.map(exactNamePattern) }),
-    ...(mark.database === 'redis' && isBulk && { families: names }),
+    ...(mark.database === 'redis' && isBulk && { families: names, burst: sentByClients(event, taken) }),
     ...(mark.kind === 'updates' && { fields: distinct(shapes.flatMap(({ fields }) => fields)) }),
     ...(isBulk && { group: event.bursts[0]!.series.id }),
     ...(unsure.length > 0 && { unsure: unsure.length }),
     ...(earlierMs < event.fromMs && { earlierMs }),
     ...(mayGoOn && { mayGoOn }),
+  };
+}
+
+function sentByClients({ bursts }: LoggedEvent, taken: readonly WriteGroup[]): NonNullable<NamedEvent['burst']> {
+  const sent = bursts.filter(({ series }) => series.shape.origin !== 'expiry');
+  const { kind } = bursts[0]!.series.shape;
+  // A transaction may also push to a list or count, which overwrites nothing.
+  const shapes = sent
+    .filter(({ series: { shape } }) =>
+      kind === 'delete' ? shape.kind === kind : OVERWRITING_COMMANDS.has(shape.operation),
+    )
+    .map(({ series }) => series.id);
+  const examples = [...Map.groupBy(sent, ({ series }) => series.shape.container)].map(([family, own]) => {
+    const cells = own.flatMap((burst) => burst.cells).slice(0, EXAMPLES_OF_FAMILY);
+    return [family, cells.map(({ detail }) => String(detail.example))] as const;
+  });
+  const usual = taken.filter(({ shapeId }) => shapes.includes(shapeId));
+  return {
+    ...hullOf(sent),
+    shapes,
+    usualCount: usual.reduce((sum, { usualCount }) => sum + usualCount, 0),
+    examples: new Map(examples),
   };
 }

@@ -7,7 +7,7 @@ import {
   topDataLossEvents,
   isBulkWriteEvent,
   describeDataLossEvent,
-  isAccident,
+  healthOfEvent,
 } from '../../../../shared/timeline/marks.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
@@ -40,9 +40,7 @@ export function DataLossEventList({ timeline: { marks, moreMarks }, onLook }: Ma
         <li key={dataLossEventId(mark)} className="row flex-wrap gap-x-12 gap-y-4">
           <bdi className="text-muted">{formatExactTime(mark.atMs)}</bdi>
           <span className="flex-[1_1_240px] min-w-0 wrap-anywhere">
-            <HealthLabel health={isAccident(mark) ? 'critical' : 'healthy'}>
-              {say(describeDataLossEvent(mark))}
-            </HealthLabel>
+            <HealthLabel health={healthOfEvent(mark)}>{say(describeDataLossEvent(mark))}</HealthLabel>
             <span className="block small">
               {describeEventNotes(mark)
                 .map((note) => say(note))

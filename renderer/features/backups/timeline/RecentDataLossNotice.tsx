@@ -74,8 +74,6 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
   if (!isSettled && isAccidentSaved(nowMs - newestMs, rposMs ?? [])) setSettledMs(newestMs);
   const offers = marks.length === 1 ? marks[0] : together?.ids === ids.join() ? together : undefined;
   const undo = marks.find(({ undoneBy }) => undoneBy)?.undoneBy;
-  // Redis' stream does not tell whether a key existed before it was set.
-  const isLossCertain = marks.some(({ database, kind }) => database !== 'redis' || kind !== 'updates');
   const dismiss = (): void => {
     localStorage.setItem(remembered, String(marks[0]!.atMs));
     setSeen(marks[0]!.atMs);
@@ -85,7 +83,7 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
       <RunningWriteNotice collections={recent.flatMap(({ collections = [] }) => collections)} />
       <Notice
         health={healthOfDataLoss(marks)}
-        title={t(isLossCertain ? 'loss.title' : 'loss.maybe')}
+        title={t('loss.title')}
         action={
           <>
             <Button kind="quiet" onPress={dismiss}>
