@@ -4,6 +4,7 @@ import { Redis } from 'ioredis';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from 'playwright/test';
+import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { BackupTimeline } from '../../../shared/model/timeline.ts';
 import { expect, test, type Demo } from '../demo.ts';
 import { violations } from '../page-checks.ts';
@@ -38,7 +39,7 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
     expect((await demo.marsad(...ACCIDENT)).code).toBe(0);
     await expect(redis('GET', 'cart:42')).resolves.toBeNull();
 
-    const marks = panel.getByRole('list', { name: 'Events that deleted or overwrote data' }).getByRole('listitem');
+    const marks = panel.getByRole('list', { name: 'Flushes, drops and bulk changes' }).getByRole('listitem');
     const drop = marks.filter({ hasText: 'Collection dropped (almashooq.orders)' });
     await drop.getByRole('button', { name: 'Preview' }).click();
     await panel.getByLabel('One document’s _id').fill('42');
@@ -72,6 +73,38 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
   } finally {
     await demo.marsad('backups', 'continuous', 'off');
     await orders.deleteOne({ _id: 42 });
+    await tidy(demo);
+  }
+});
+
+test('the README’s story ends with Done and a quiet Overview @full', async ({ demo, open }) => {
+  const page = await open('#/backups');
+  await dismissEarlierLosses(page);
+  const beganMs = Date.now();
+  await expect(answerOf(page).getByRole('checkbox')).toBeEnabled();
+  await answerOf(page).getByText('Continuous backup', { exact: true }).click();
+  try {
+    await expect(answerOf(page).getByText(/^(?:Redis|MongoDB): RPO/)).toHaveCount(2);
+    expect((await demo.marsad(...ACCIDENT)).code).toBe(0);
+    await showLosses(page, [/almashooq.products/, /Collection dropped/, /FLUSHALL on Redis/]);
+    await page.getByRole('link', { name: 'Revert all…' }).click();
+    await startPlan(page);
+    await expectDone(page);
+    await expireProductCache(page);
+
+    // The cache expires within 10 seconds of the run, and the application then fills it again.
+    const quietMs = Date.now() + 15_000;
+    const timeline = async () =>
+      JSON.parse((await demo.marsad('backups', 'timeline', '--json')).output) as BackupTimeline;
+    const isSaved = async () => (await timeline()).lanes.every(({ spans }) => spans.at(-1)!.toMs > quietMs);
+    await expect.poll(isSaved, { intervals: [3000] }).toBe(true);
+    expect(await cachedPrices(demo)).not.toContain(0);
+    const { losses = [] } = JSON.parse((await demo.marsad('fleet', '--json')).output) as FleetState;
+    expect(losses.filter(({ atMs }) => atMs > beganMs)).toEqual([]);
+    await showLosses(page, []);
+    await expect(page.getByRole('link', { name: 'Open the timeline' })).toHaveCount(0);
+  } finally {
+    await demo.marsad('backups', 'continuous', 'off');
     await tidy(demo);
   }
 });
@@ -121,13 +154,7 @@ test('two clicks revert the accident, and keep what was written since @full', as
 
     // The application reads the cache, which it has filled with the wrong prices meanwhile.
     expect(await cachedPrices(demo)).toContain(0);
-    await page
-      .getByRole('region', { name: 'Redis may still hold' })
-      .getByText('product:product-*', { exact: true })
-      .click();
-    await page.getByRole('link', { name: 'Expire the ticked caches…' }).click();
-    await startPlan(page);
-    await expectDone(page);
+    await expireProductCache(page);
     await expect.poll(() => cachedPrices(demo)).not.toContain(0);
 
     await page.goto(page.url().replace(/#.*/, '#/backups'));
@@ -226,6 +253,16 @@ test('a deleted document and key are found from Data and Keys, and come back @fu
     await tidy(demo);
   }
 });
+
+async function expireProductCache(page: Page): Promise<void> {
+  await page
+    .getByRole('region', { name: 'Redis may still hold' })
+    .getByText('product:product-*', { exact: true })
+    .click();
+  await page.getByRole('link', { name: 'Expire the ticked caches…' }).click();
+  await startPlan(page);
+  await expectDone(page);
+}
 
 /** The whole screen fits into a window and a half, in both languages. */
 async function expectBriefBackups(page: Page): Promise<void> {

@@ -47,6 +47,8 @@ export interface Application extends Traits {
   isRunning(): boolean;
   start(): Promise<void>;
   stop(): Promise<void>;
+  /** Gives it this much work at once, beside its usual work. */
+  submit(count: number): void;
   forgetResumeToken(): void;
   ledger(): Entry[];
   /** The work that is kept or still waits, as its library reads it. */
@@ -86,6 +88,9 @@ export function applicationOf(name: Name, folder: string, libraries: string, add
     name,
     isRunning,
     ledger,
+    submit(count) {
+      for (let left = count; left > 0; left -= 1) send({ id: `${name}-${++submitted}`, delayMs: 0 });
+    },
     forgetResumeToken: () => rmSync(file('token'), { force: true }),
     async start() {
       const settings = { ...addresses(), libraries, ledger: file('ledger'), token: file('token') };

@@ -4,6 +4,7 @@ import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { playAccidents, playOrdinaryDay } from './busy-days.ts';
 import { carryOut, commandsIn, notify, restartAll, valueOf, type Shop } from './dba.ts';
 
 export interface Day {
@@ -75,6 +76,8 @@ export const DAYS: Readonly<Record<string, Day>> = {
     },
   },
 
+  'ordinary work': { play: playOrdinaryDay },
+
   'mongo failover': { play: (shop) => carryOut(shop, ['mongo.failover']) },
 
   'redis failover': {
@@ -134,6 +137,8 @@ export const DAYS: Readonly<Record<string, Day>> = {
       await carryOut(shop, ['backup.restore', until, 'mode=in-place', 'redisConflict=replace', 'redisNewer=remove']);
     },
   },
+
+  'ten accidents': { isAccident: true, play: playAccidents },
 
   'deleted jobs': {
     isAccident: true,

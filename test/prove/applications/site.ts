@@ -26,7 +26,10 @@ export interface Site {
   /** What the applications sign in with. Marsad, the replicas and the Sentinels share their Redis user. */
   readonly logins: { mongo: string; redis: string };
   /** For the applications. */
-  addresses(): object;
+  addresses(): {
+    mongo: string;
+    redis: { seeds: { host: string; port: number }[]; master: string | undefined; password: string };
+  };
   /** For `marsad connections add`. */
   readonly urls: readonly string[];
   /** Sends a command to each Redis node that has this role now. */
