@@ -9,6 +9,7 @@ import {
   type DifferenceKind,
 } from '../../shared/contract/compare.ts';
 import type { Wording } from '../../shared/text.ts';
+import type { Registrations } from '../inventory/affected/registrations.ts';
 
 export type Part = { -readonly [Name in keyof ComparedPart]: ComparedPart[Name] };
 export type DifferenceDetails = Pick<Difference, 'what' | 'name' | 'here' | 'other'> &
@@ -19,6 +20,8 @@ export interface KeptKeys {
   readonly skipsExtra?: boolean;
   /** A copy compares one database at a time, and its plan has shown what its patterns match. */
   readonly allowsIdlePatterns?: boolean;
+  /** The keys that a copy has left out, by the databases of the other side. */
+  readonly registrations?: Registrations | undefined;
 }
 
 export interface CompareOptions

@@ -20,7 +20,7 @@ export class KeySampler {
   #values = 0;
 
   /** `name` is only borrowed. */
-  add(database: number, name: Buffer, type: string, consumedBy?: SampledKey['consumedBy']): void {
+  add(database: number, name: Buffer, type: string, consumedBy?: SampledKey['consumedBy'], hasTtl = false): void {
     const kind = holdsEntries(type) || type === 'set' ? 'entries' : 'values';
     if (kind === 'values' && (this.#values += 1) > FIRST_VALUES && this.#values % THEN_EVERY_NTH !== 0) return;
     const keys = this.#databases.get(database) ?? this.#databases.set(database, new Map()).get(database)!;
@@ -33,7 +33,14 @@ export class KeySampler {
     if (count >= OF_FAMILY[kind] || this.#kept[kind] >= 2 * MAX_KEYS) return;
     this.#families.set(family, count + 1);
     this.#kept[kind] += 1;
-    keys.set(id, { name: Buffer.from(name), type, weight: 0, consumedBy });
+    keys.set(id, { name: Buffer.from(name), type, weight: 0, consumedBy, hasTtl });
+  }
+
+  /** A command has given the key an expiry. */
+  noteTtl(database: number, name: Buffer): void {
+    const [keys, id] = [this.#databases.get(database), name.toString('latin1')];
+    const known = keys?.get(id);
+    if (known && !known.hasTtl) keys!.set(id, { ...known, hasTtl: true });
   }
 
   get keys(): SampledKeys {

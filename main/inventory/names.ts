@@ -31,7 +31,9 @@ export type QueueKeyRole = 'upkeep' | 'held' | 'done' | 'jobs';
 
 const upkeepWord = vocabulary('worker server process scheduler binding lock mutex ping');
 const queueWord = vocabulary('queue scheduled');
-const heldWord = vocabulary('active wip started processing reserved unacked ack lease progress inflight intermediate');
+export const heldWord = vocabulary(
+  'active wip started processing reserved unacked ack lease progress inflight intermediate',
+);
 const doneWord = vocabulary('completed finished succeeded processed result stat meta');
 
 /** `isOwnPart`: the name of the queue has been cut off, so that words which people give to queues can be trusted too. */

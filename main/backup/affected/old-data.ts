@@ -14,10 +14,9 @@ import { RedisValue, redisKindOfRdbType } from '../redis/values/redis-value.ts';
 import type { CollectionManifest } from '../set/manifest.ts';
 import type { OpenedBackup } from '../set/open-set.ts';
 import { borrowBackupFile, readBackupFile } from '../set/read-file.ts';
+import type { HeldJobs } from './held-jobs.ts';
 import { isTurnOver, nextTurn } from '../continuous/turns.ts';
 
-/** A plan is waited for. A run reads all names. */
-export const PLAN_READING_MS = 2000;
 const PIECE_BYTES = 64 * 1024;
 const MAX_STREAMS = 200;
 const DOCUMENTS = 5;
@@ -28,6 +27,7 @@ export interface NameReading {
   /** By `performance.now()`. */
   readonly untilMs: number;
   readonly signal: AbortSignal;
+  readonly held?: HeldJobs | undefined;
 }
 
 /** The plan, the preview and the run of one operation ask for the same backup, which never changes. */
@@ -42,7 +42,8 @@ export async function sampleBackupKeys(set: OpenedBackup, reading: NameReading):
   const keys = known ?? sampler.keys;
   if (isWhole) lastSample = { files, keys };
   for (const [database, own] of keys)
-    for (const { name, type, consumedBy } of own) reading.sampler.add(database, name, type, consumedBy);
+    for (const { name, type, consumedBy, hasTtl } of own) reading.sampler.add(database, name, type, consumedBy, hasTtl);
+  reading.held?.begin(keys);
   return isWhole;
 }
 
@@ -56,7 +57,7 @@ async function readKeyNames(set: OpenedBackup, { sampler, untilMs, signal }: Nam
         const kind = redisKindOfRdbType(entry.type);
         const isRead = kind === 'stream' && 'value' in entry && (streams += 1) <= MAX_STREAMS;
         const groups = isRead && RedisValue.encoded({ ...entry, rdbVersion: reader.version }).stream?.groups.size;
-        sampler.add(entry.database, entry.key, kind, groups ? 'consumer-group' : undefined);
+        sampler.add(entry.database, entry.key, kind, groups ? 'consumer-group' : undefined, entry.expiresAtMs !== null);
       },
     });
     for await (const chunk of borrowBackupFile(set, file))
@@ -81,14 +82,20 @@ const TYPES: readonly (readonly [command: RegExp, type: string])[] = [
   [/^H/, 'hash'],
 ];
 
+const setsTtl = (name: string, words: readonly Buffer[]): boolean =>
+  name.endsWith('SETEX') ||
+  (name === 'SET' && words.slice(3).some((word) => /^[EP]X/i.test(String(word)))) ||
+  (name === 'RESTORE' && String(words[2]) !== '0');
+
 export function sampleCommand(sampler: KeySampler, { name, writes }: ReplicatedCommand): void {
   for (const [index, { database, key, effect, words }] of writes.entries()) {
+    if (effect === 'expiry' && name !== 'PERSIST') sampler.noteTtl(database, key);
     if (effect === 'delete' || effect === 'expiry') continue;
     const type =
       name === 'RESTORE' ? redisKindOfRdbType(words[3]![0]!) : TYPES.find(([command]) => command.test(name))?.[1];
     const taken =
       name === 'XGROUP' ? 'consumer-group' : index === 0 && TAKING_COMMAND.test(name) ? 'consumed' : undefined;
-    sampler.add(database, key, type ?? 'string', taken);
+    sampler.add(database, key, type ?? 'string', taken, setsTtl(name, words));
   }
 }
 
@@ -96,7 +103,7 @@ export function sampleCommand(sampler: KeySampler, { name, writes }: ReplicatedC
 export async function sampleStreamKeys(
   histories: readonly ShardHistory[],
   toMs: number,
-  { sampler, untilMs, signal }: NameReading,
+  { sampler, untilMs, signal, held }: NameReading,
 ): Promise<boolean> {
   for (const history of histories) {
     const reader = new ReplicatedCommandReader(0, (await readRdbSourceServer(history)).database);
@@ -106,7 +113,10 @@ export async function sampleStreamKeys(
       const isOver = performance.now() > untilMs;
       if (isOver && frame.atMs < toMs) return false;
       if (isOver) break;
-      for (const command of reader.push(frame)) sampleCommand(sampler, command);
+      for (const command of reader.push(frame)) {
+        sampleCommand(sampler, command);
+        held?.take(command);
+      }
     }
   }
   return true;

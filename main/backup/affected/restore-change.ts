@@ -1,6 +1,12 @@
 // Describes a restore, a cut-over or a cut-back as the change of which the inventory says whom it affects.
 
-import type { ChangeEffect, CollectionsChange, DataChange, KeysChange } from '../../inventory/affected/affected.ts';
+import {
+  PLAN_READING_MS,
+  type ChangeEffect,
+  type CollectionsChange,
+  type DataChange,
+  type KeysChange,
+} from '../../inventory/affected/affected.ts';
 import { KeySampler } from '../../inventory/key-sampler.ts';
 import { namespaceOf, parseNamespace } from '../../servers/mongo/collections/names.ts';
 import type { ReplayContext } from '../context.ts';
@@ -15,7 +21,8 @@ import {
 } from '../restore/plan/choice.ts';
 import { replayIntoTempBackup } from '../scratch/replay-redis.ts';
 import { openPlannedBackup, ownershipOfManifest } from '../stores/planned-copy.ts';
-import { PLAN_READING_MS, sampleBackupCollections, sampleBackupKeys, sampleStreamKeys } from './old-data.ts';
+import { HeldJobs } from './held-jobs.ts';
+import { sampleBackupCollections, sampleBackupKeys, sampleStreamKeys } from './old-data.ts';
 
 export async function restoreChange(
   context: ReplayContext,
@@ -39,7 +46,8 @@ async function keysChange(
   const { backups, profile, signal, runId } = context;
   const { time, keys = '*', database = null, removesNewer = false } = redis;
   const sampler = new KeySampler();
-  const briefly = () => ({ sampler, signal, untilMs: performance.now() + PLAN_READING_MS });
+  const held = time && runId === undefined ? new HeldJobs(time.atMs) : undefined;
+  const briefly = () => ({ sampler, signal, held, untilMs: performance.now() + PLAN_READING_MS });
   const histories = time && (await planRedisPitr(backups, profile.id, time, signal)).histories;
   const set = !time
     ? await openPlannedBackup(context, data)
@@ -53,7 +61,9 @@ async function keysChange(
     effect: effectOnQueues(redis),
     database,
     patterns: [keys],
-    old: { keys: sampler.keys, isWhole: hasAllKeys && hasAllWrites },
+    old: { keys: sampler.keys, isWhole: hasAllKeys && hasAllWrites, ...(held && { held: held.keys }) },
+    typed: [keys],
+    isWithMongo: data.mongo?.mode === 'in-place',
     reachesNewer: removesNewer || redis.queues === 'replace',
   };
 }

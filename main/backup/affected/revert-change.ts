@@ -1,6 +1,6 @@
 // Describes a revert as the change of which the inventory says whom it affects.
 
-import type { DataChange } from '../../inventory/affected/affected.ts';
+import { PLAN_READING_MS, type DataChange } from '../../inventory/affected/affected.ts';
 import { KeySampler } from '../../inventory/key-sampler.ts';
 import { namespaceOf } from '../../servers/mongo/collections/names.ts';
 import { matchesWildcard } from '../../../shared/name-patterns.ts';
@@ -11,7 +11,8 @@ import { rulesIn } from '../revert/ledger/request-ledgers.ts';
 import { redisSelectionOf } from '../revert/read-request.ts';
 import { findUndoLog } from '../revert/undo/undo-log.ts';
 import { redisRevertWindow } from '../revert/windows.ts';
-import { PLAN_READING_MS, sampleBackupCollections } from './old-data.ts';
+import { HeldJobs } from './held-jobs.ts';
+import { sampleBackupCollections } from './old-data.ts';
 import { sampleHistory } from './reverted-queues.ts';
 
 export async function revertChange(
@@ -44,13 +45,16 @@ export async function revertChange(
   const selection = redisSelectionOf(context, asked, rulesIn(ledgers, system));
   const history = await planRedisRevertHistory(context, redisRevertWindow(selection, asked));
   const sampler = new KeySampler();
-  const isWhole = await sampleHistory(history, sampler, performance.now() + PLAN_READING_MS);
+  const held = new HeldJobs(Math.min(...selection.rules.map(({ fromMs }) => fromMs)));
+  const isWhole = await sampleHistory(history, sampler, performance.now() + PLAN_READING_MS, held);
   return {
     system,
     effect: asked.queues === 'merge' ? 'mixes' : 'reverts',
     database: null,
     patterns: changed.redis,
     isChosen: selection.hasKey,
-    old: { keys: sampler.keys, isWhole },
+    old: { keys: sampler.keys, isWhole, held: held.keys },
+    isRevert: true,
+    ...(asked.offset === undefined && { typed: [asked.redisKeys ?? '*'] }),
   };
 }

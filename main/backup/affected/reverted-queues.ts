@@ -5,10 +5,11 @@ import type { DataGroup, DataMark } from '../../../shared/model/apps/inventory.t
 import type { UnrevertedSchemaChange } from '../../../shared/model/revert.ts';
 import { runbookCommand } from '../../../shared/writers/marsad-command.ts';
 import { limits } from '../../../shared/limits.ts';
+import type { Registrations } from '../../inventory/affected/registrations.ts';
 import { affectedWords } from '../../inventory/affected/words.ts';
 import { readInventory } from '../../inventory/inventory.ts';
 import { keyGroupFinder } from '../../inventory/key-groups.ts';
-import { groupSampledKeys, KeySampler } from '../../inventory/key-sampler.ts';
+import { groupSampledKeys, KeySampler, type SampledKeys } from '../../inventory/key-sampler.ts';
 import { memberWith, queuesAmong, roleInQueue, type Queue } from '../../inventory/queues.ts';
 import type { ReplayContext } from '../context.ts';
 import { readReplicatedCommands, type ReplicatedCommand } from '../redis/decoder/command-reader.ts';
@@ -23,6 +24,7 @@ import { databaseOf, type RedisValueWithExpiry } from '../revert/redis/key-value
 import { revertSubjectBatches } from '../revert/revert.ts';
 import type { RedisRevertSelection } from '../revert/selection.ts';
 import type { LiveValueAccess } from '../revert/write-batch.ts';
+import type { HeldJobs } from './held-jobs.ts';
 import { sampleBackupKeys, sampleCommand, TAKING_COMMAND } from './old-data.ts';
 
 type Source = Pick<RedisRevertSource, 'backups' | 'point' | 'signal'>;
@@ -65,27 +67,48 @@ export async function* commandsOf({ backups, point, signal }: Source): AsyncGene
 }
 
 /** The backup and the stream name every key, the old and the live ones. Returns false if the time ran out. */
-export async function sampleHistory(source: Source, sampler: KeySampler, untilMs: number): Promise<boolean> {
+export async function sampleHistory(
+  source: Source,
+  sampler: KeySampler,
+  untilMs: number,
+  held?: HeldJobs,
+): Promise<boolean> {
   const { backups, point, signal } = source;
-  const isWhole = await sampleBackupKeys(await backups.open(point.setId, { signal }), { sampler, untilMs, signal });
+  const isWhole = await sampleBackupKeys(await backups.open(point.setId, { signal }), {
+    sampler,
+    untilMs,
+    signal,
+    held,
+  });
   for await (const commands of commandsOf(source)) {
     if (performance.now() > untilMs) return false;
-    for (const command of commands) sampleCommand(sampler, command);
+    for (const command of commands) {
+      sampleCommand(sampler, command);
+      held?.take(command);
+    }
   }
   return isWhole;
+}
+
+export interface QueuesOfHistory {
+  readonly keys: SampledKeys;
+  readonly queues: readonly (SurveyedQueue & DataGroup)[];
+}
+
+export async function queuesOfHistory(source: Source, marks: readonly DataMark[]): Promise<QueuesOfHistory> {
+  const sampler = new KeySampler();
+  await sampleHistory(source, sampler, Infinity);
+  const { keys } = sampler;
+  return { keys, queues: queuesAmong(groupSampledKeys(keys, marks), keys) };
 }
 
 /** It reads the stream a second time only if there is a queue. */
 export async function surveyQueues(
   source: Source,
   selection: RedisRevertSelection,
-  marks: readonly DataMark[],
+  { keys, queues }: QueuesOfHistory,
   isOfMarks: boolean,
 ): Promise<readonly SurveyedQueue[]> {
-  const sampler = new KeySampler();
-  await sampleHistory(source, sampler, Infinity);
-  const { keys } = sampler;
-  const queues: readonly (SurveyedQueue & DataGroup)[] = queuesAmong(groupSampledKeys(keys, marks), keys);
   if (queues.length === 0) return [];
   const queueOf = keyGroupFinder(queues);
   const ownKeys = [...keys].flatMap(([database, own]) =>
@@ -246,8 +269,17 @@ export function unrevertedQueues(queues: readonly RevertedQueue[]): readonly Unr
   });
 }
 
-export function leavingQueues(queues: readonly RevertedQueue[]): RevertChangeSet<Key>['isLeft'] {
+export function leavingQueues(
+  queues: readonly RevertedQueue[],
+  registrations?: Registrations,
+): RevertChangeSet<Key>['isLeft'] {
   const left = queues.filter(isQueueLeft);
+  if (left.length === 0 && !registrations) return undefined;
   const queueOf = keyGroupFinder(left);
-  return left.length === 0 ? undefined : ({ container, id }) => queueOf(databaseOf(container), id) !== undefined;
+  return ({ container, id, changes }) => {
+    if (queueOf(databaseOf(container), id)) return true;
+    const before = registrations && changes[0]!.before;
+    if (!before || before.expiresAtMs === null) return false;
+    return registrations.has(databaseOf(container), { name: id, type: before.content.kind, hasTtl: true });
+  };
 }

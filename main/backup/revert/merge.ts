@@ -56,7 +56,7 @@ export interface RevertChangeSet<Value> {
     touches: LaterWritesByField,
     now: Value | null,
   ): Promise<RepeatedChange<Value> | undefined> | undefined;
-  /** It belongs to a queue that stays as it is. */
+  /** It belongs to a queue that stays as it is, or only says that a worker is alive. */
   readonly isLeft?: ((subject: RevertSubject<Value>) => boolean) | undefined;
   /** This one was written, and is not merged again. */
   forget?(written: RevertSubject<Value>): void;

@@ -18,6 +18,7 @@ import { journalKey } from '../../../shared/model/runs/journal-key.ts';
 import { prepareDefinitions } from './redis/lost-definitions.ts';
 import { watchRedisRestarts } from './redis/restarts.ts';
 import { isQueueLeft, type RevertedQueue } from '../affected/reverted-queues.ts';
+import { noteRegistrations } from '../../inventory/affected/words.ts';
 import { retry } from '../../../shared/errors/retry.ts';
 
 const SUMMARY_AHEAD_MS = 3000;
@@ -68,7 +69,9 @@ export function runRevert(
   return withRevertSession(context, { ...request, queues, isRun: true }, async (open) => {
     requireNamedWrites(asked, own, open.mistake.selectedWrites ?? 0);
     if (open.queues?.length) await context.record(REVERTED_QUEUES, open.queues);
-    return apply(context, request, own, open, observer);
+    const result = await apply(context, request, own, open, observer);
+    await noteRegistrations(context, open.registrations);
+    return result;
   });
 }
 

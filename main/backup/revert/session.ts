@@ -46,11 +46,13 @@ import {
   judgeRevertedQueues,
   leavingQueues,
   queuesOfChangeSet,
+  queuesOfHistory,
   surveyQueues,
   unrevertedQueues,
   withWholeQueues,
   type RevertedQueue,
 } from '../affected/reverted-queues.ts';
+import { Registrations } from '../../inventory/affected/registrations.ts';
 import { retry } from '../../../shared/errors/retry.ts';
 
 export interface RevertSession<Value> {
@@ -61,6 +63,8 @@ export interface RevertSession<Value> {
   readonly lost?: RedisInventory;
   /** The queues of Redis that it reaches. */
   readonly queues?: readonly RevertedQueue[];
+  /** It learns which of them are left out while the values are read. */
+  readonly registrations?: Registrations | undefined;
   /** Some of it is found only while the values are read. */
   skipped(): readonly UnrevertedSchemaChange[];
 }
@@ -118,25 +122,30 @@ export async function withRevertSession<Result>(
     const window = redisRevertWindow(selection, asked);
     const history = await planRedisRevertHistory(context, window, isRun ? Math.floor(clock.now()) : undefined);
     await using source = withRedisReplay(context, history);
-    const found = keepsQueuesWhole ? await surveyQueues(source, selection, marks, asked.mark !== undefined) : [];
+    const all = asked.offset === undefined ? await queuesOfHistory(source, marks) : null;
+    const found = all && keepsQueuesWhole ? await surveyQueues(source, selection, all, asked.mark !== undefined) : [];
+    const registrations = all?.queues.length
+      ? new Registrations({ queues: all.queues, typed: [asked.redisKeys ?? '*'] })
+      : undefined;
     await using mistake = new RedisRevertChangeSet(source, withWholeQueues(selection, found), index);
     await mistake.load();
     requireNamedWrite(asked, mistake);
     const queues = decided ?? (await judgeRevertedQueues(context, asked, found, { mistake, live }));
     const left = unrevertedQueues(queues);
-    mistake.isLeft = leavingQueues(queues);
-    const { inventory: all, inexact } = mistake.definitions;
+    mistake.isLeft = leavingQueues(queues, registrations);
+    const { inventory, inexact } = mistake.definitions;
     // Search indexes and functions belong to no key, so whoever names keys does not ask for them.
     const lost =
       (asked.redisKeys ?? '*') === '*'
-        ? all
-        : { definitions: all.definitions.filter(({ kind }) => kind === 'rule'), unread: [] };
+        ? inventory
+        : { definitions: inventory.definitions.filter(({ kind }) => kind === 'rule'), unread: [] };
     return await use({
       mistake,
       live,
       definitions: [],
       lost,
       queues,
+      registrations,
       skipped: () => [...left, ...inexact, ...mistake.skipped, ...live.skipped()],
     });
   }

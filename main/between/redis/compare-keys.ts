@@ -17,6 +17,7 @@ import {
   definitionLabel,
   type RedisDefinition,
   getOrCreateKeyFamily,
+  redisKindOfRdbType,
 } from '../../backup/redis-data.ts';
 import { monotonicClock } from '../../kit/system-clock.ts';
 import { differenceKindOf, type CompareOptions, type Part } from '../findings.ts';
@@ -70,7 +71,7 @@ async function compareDatabase(
   databases: DatabasePair,
   suspects: Suspects,
   isChosen: (key: Buffer) => boolean,
-  { findings, expiryWithinMs, skipsExtra, signal }: Options,
+  { findings, expiryWithinMs, skipsExtra, registrations, signal }: Options,
 ): Promise<void> {
   const families = new Map<string, Part>();
   const partOf = (key: Buffer): Part =>
@@ -78,10 +79,16 @@ async function compareDatabase(
   const onBoth = <Answer>(ask: (reader: KeyWalk, database: number) => Promise<readonly Answer[]>) =>
     Promise.all(sides.map(async (reader, side) => (reader ? ask(reader, databases[side]!) : [])));
 
+  const isLeftOut = (name: Buffer, here: ComparedKey | null): boolean =>
+    Boolean(here?.dump && here.expiresAtMs !== null) &&
+    registrations?.has(databases[1], { name, type: redisKindOfRdbType(here!.dump![0]!), hasTtl: true }) === true;
+
+  /** Returns the keys that it has compared. */
   async function eachDifferent(
     keys: readonly Buffer[],
     onDifferent: (key: Buffer, here: ComparedKey | null, other: ComparedKey | null) => void,
-  ): Promise<void> {
+  ): Promise<readonly Buffer[]> {
+    const compared: Buffer[] = [];
     const [own, others] = await onBoth((reader, database) => reader.sizes(database, keys));
     const sizes = keys.map((_, index) =>
       own![index] === null && others![index] === null ? null : Math.max(own![index] ?? 0, others![index] ?? 0),
@@ -93,9 +100,12 @@ async function compareDatabase(
       for (const [index, key] of batch.entries()) {
         const [here, other] = [a![index] ?? null, b![index] ?? null];
         trackBufferBytesForGc(2 * (here?.dump?.length ?? 0));
+        if (isLeftOut(key, here)) continue;
+        compared.push(key);
         if (differingAspect(here, other, expiryWithinMs) !== null) onDifferent(key, here, other);
       }
     }
+    return compared;
   }
 
   const reread: Reread<Buffer> = async (subjects, onDifferent) => {
@@ -131,10 +141,10 @@ async function compareDatabase(
     await mapConcurrently(reader?.nodes ?? [], NODES_AT_ONCE, scanNode, signal);
   };
   await scan(0, async (keys) => {
-    await eachDifferent(keys, (key, here, other) =>
+    const compared = await eachDifferent(keys, (key, here, other) =>
       suspects.add(reread, Buffer.from(key), key.length, [keyFingerprint(here), keyFingerprint(other)]),
     );
-    for (const key of keys) partOf(key).compared += 1;
+    for (const key of compared) partOf(key).compared += 1;
     findings.progress(keys.length);
   });
   if (skipsExtra) return;

@@ -2,7 +2,9 @@
 // has answered, unless a primary of either side has been replaced since.
 
 import { formatAddress } from '../../../shared/address.ts';
+import type { DataMark } from '../../../shared/model/apps/inventory.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';
+import type { Registrations } from '../../inventory/affected/registrations.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Read } from '../../kit/evidence.ts';
 import { trackBufferBytesForGc } from '../../kit/garbage.ts';
@@ -22,7 +24,13 @@ import { nullIfCommandRefused } from '../../servers/redis/errors.ts';
 import { decodeDumpPayload, DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../servers/redis/rdb/restore-payload.ts';
 import type { RedisAccess } from '../../servers/redis/redis-access.ts';
 import type { RunContext } from '../../backup/context.ts';
-import { valueParts, versionOfDumpedType } from '../../backup/redis-data.ts';
+import {
+  HeldQueues,
+  mayHoldJobs,
+  redisKindOfRdbType,
+  valueParts,
+  versionOfDumpedType,
+} from '../../backup/redis-data.ts';
 import type { RescueSource } from '../../backup/take.ts';
 import type { Side } from '../side.ts';
 import { findChosenKeys, keyPatternsOf, keysMatching, type DatabasePair } from './choose-keys.ts';
@@ -32,6 +40,10 @@ export interface KeysCopy {
   readonly source: Side;
   readonly databases: readonly DatabasePair[];
   readonly patterns: readonly string[];
+  /** By the target's databases. They are copied last, in the order of a restore. */
+  readonly queues?: readonly DataMark[];
+  /** These keys are not copied. */
+  readonly registrations?: Registrations | undefined;
 }
 
 export interface CopiedKeys {
@@ -95,7 +107,10 @@ interface Copying extends KeysCopy {
 }
 
 async function copyFrom(start: Checkpoint, copying: Copying): Promise<CopiedKeys> {
-  const { context, databases, patterns, walk, writes, replaces, onKeys } = copying;
+  const { context, databases, patterns, queues = [], registrations, walk, writes, replaces, onKeys } = copying;
+  const held = new HeldQueues(queues, writes);
+  /** The lists of queues that were too large to hold. */
+  const last: (readonly [DatabasePair, Buffer])[] = [];
   let { keys: done, existed } = start;
   let isExistedExact = true;
   const left = new RefusedKeys(start.left);
@@ -110,7 +125,8 @@ async function copyFrom(start: Checkpoint, copying: Copying): Promise<CopiedKeys
     };
   const [onAdded, onReplaced] = [onResultOf(false), onResultOf(true)];
 
-  async function copyPage([from, database]: DatabasePair, keys: readonly Buffer[]): Promise<void> {
+  async function copyPage(pair: DatabasePair, keys: readonly Buffer[], holds = false): Promise<void> {
+    const [from, database] = pair;
     const [sizes, areThere] = await Promise.all([
       walk.sizes(from, keys),
       replaces ? writes.reader.exist(database, keys).catch(nullIfCommandRefused) : [],
@@ -125,7 +141,8 @@ async function copyFrom(start: Checkpoint, copying: Copying): Promise<CopiedKeys
           );
       for (const [nth, index] of batch.entries()) {
         const [key, stored, onResult] = [keys[index]!, values[nth], areThere?.[index] ? onReplaced : onAdded];
-        if (isLarge)
+        if (isLarge && holds && (await walk.readLarge(from, key, isLargeList))) last.push([pair, Buffer.from(key)]);
+        else if (isLarge)
           await writes.restoreLarge(
             { key, database, replaces },
             (use) =>
@@ -135,17 +152,28 @@ async function copyFrom(start: Checkpoint, copying: Copying): Promise<CopiedKeys
         if (!stored) continue;
         trackBufferBytesForGc(stored.dump.length);
         const place = { key, database, expiresAtMs: stored.expiresAtMs, replaces };
-        const waiting = writes.restore(place, decodeDumpPayload(stored.dump), onResult);
-        if (waiting) await waiting;
+        const value = decodeDumpPayload(stored.dump);
+        const hasTtl = stored.expiresAtMs !== null;
+        if (hasTtl && registrations?.has(database, { name: key, type: redisKindOfRdbType(value.type), hasTtl }))
+          continue;
+        if (holds && held.hold(place, value, onResult)) continue;
+        if (holds && mayHoldJobs(value.type)) last.push([pair, Buffer.from(key)]);
+        else {
+          const waiting = writes.restore(place, value, onResult);
+          if (waiting) await waiting;
+        }
       }
     }
   }
 
   const parts = databases.flatMap((pair) => walk.nodes.map((node) => ({ pair, node })));
+  const isChosen = keysMatching(patterns);
+  const chosenIn = ([, database]: DatabasePair, isOfQueue: boolean) =>
+    queues.length === 0 ? isChosen : (key: Buffer) => isChosen(key) && held.has({ database, key }) === isOfQueue;
   let savedMs = performance.now();
   for (const [part, { pair, node }] of [...parts.entries()].slice(start.part)) {
     const from = part === start.part ? start.cursor : '0';
-    for await (const { keys, cursor } of walk.pages(node, pair[0], keysMatching(patterns), { from })) {
+    for await (const { keys, cursor } of walk.pages(node, pair[0], chosenIn(pair, false), { from })) {
       await context.untilContinued();
       await copyPage(pair, keys);
       onKeys(done);
@@ -156,9 +184,26 @@ async function copyFrom(start: Checkpoint, copying: Copying): Promise<CopiedKeys
       savedMs = performance.now();
     }
   }
+  // What is held is lost with the process, so the queues have a scan of their own, without checkpoints.
+  for (const { pair, node } of parts.filter((each) => queues.some(({ database }) => database === each.pair[1])))
+    for await (const { keys } of walk.pages(node, pair[0], chosenIn(pair, true))) {
+      await context.untilContinued();
+      if (keys.length > 0) await copyPage(pair, keys, true);
+      onKeys(done);
+    }
+  await held.write(context.signal);
+  await writes.flush();
+  for (const [pair, key] of last) await copyPage(pair, [key]);
   await writes.flush();
   onKeys(done);
   return { keys: done, existed, isExistedExact, left: left.reasons };
+}
+
+/** It reads the whole value, because the connection is used again. */
+async function isLargeList(large: LargeStoredKey | null): Promise<boolean> {
+  let type: number | undefined;
+  for await (const part of large?.parts ?? []) type ??= part[0];
+  return type !== undefined && mayHoldJobs(type);
 }
 
 /** A payload tells its version only at its end, so the server's own stands for it. */

@@ -1,7 +1,7 @@
 // Who and what a planned change affects: queues with their workers, file buckets, and change streams. It changes nothing.
 
 import { AppError } from '../../../shared/errors.ts';
-import { applicationLabel, type Inventory } from '../../../shared/model/apps/inventory.ts';
+import { applicationLabel, type DataMark, type Inventory } from '../../../shared/model/apps/inventory.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';
 import type { ServerContext } from '../../steps/step.ts';
 import type { SampledCollection } from '../collection-groups.ts';
@@ -41,10 +41,23 @@ export interface KeysChange {
   readonly patterns: readonly string[];
   /** Narrows the patterns. */
   readonly isChosen?: (key: Buffer, database: number) => boolean;
-  /** Keys of the backup and the saved stream. The live servers do not show a queue that was flushed. */
-  readonly old?: { readonly keys: SampledKeys; readonly isWhole: boolean };
+  /** Keys of the backup and the saved stream, or of a copy's source. The live servers do not show a queue that is empty. */
+  readonly old?: {
+    readonly keys: SampledKeys;
+    readonly isWhole: boolean;
+    /** The keys that may have had taken jobs at the moment that comes back. Absent: all of `keys` are of that moment. */
+    readonly held?: readonly (readonly [database: number, key: Buffer])[];
+  };
   /** It also changes keys that `old` lacks. */
   readonly reachesNewer?: boolean;
+  /** The key patterns as they were typed, of a change that leaves out the registrations of workers. */
+  readonly typed?: readonly string[];
+  /** The keys come from another deployment. */
+  readonly isCopy?: boolean;
+  /** Later writes stay. */
+  readonly isRevert?: boolean;
+  /** The same run takes all of MongoDB back too. */
+  readonly isWithMongo?: boolean;
 }
 
 export interface CollectionsChange {
@@ -57,6 +70,10 @@ export interface CollectionsChange {
   readonly copies?: Readonly<Record<string, string>>;
   /** The data comes from other servers, whose oplog stays behind. */
   readonly isRecovery?: boolean;
+  /** The collections come from another deployment. */
+  readonly isCopy?: boolean;
+  /** Those of `namespaces` that do not exist yet. */
+  readonly added?: readonly string[];
 }
 
 export type DataChange = KeysChange | CollectionsChange;
@@ -70,8 +87,19 @@ export interface AffectedGroup extends Queue {
   readonly applications: readonly string[];
   /** All its keys are of one family, so each has whole jobs, and no job moves from one to another. */
   readonly isPlain?: boolean;
+  /** False if the data that comes shows that no worker held a job. */
+  readonly mayHaveHeld?: boolean;
+  /** Of a copy: whether jobs of another deployment come, and whether the queue has data here. */
+  readonly copy?: { readonly bringsJobs: boolean; readonly hasOwn: boolean };
   /** The members that the change leaves out, of a group that is no queue. */
   readonly leftOut: readonly string[];
+}
+
+/** Which keys only say that a worker is alive: see registrations.ts. */
+export interface RegistrationRule {
+  readonly queues: readonly DataMark[];
+  /** The key patterns as they were typed. One that names such keys itself gets them. */
+  readonly typed: readonly string[];
 }
 
 export interface Affected {
@@ -88,6 +116,12 @@ export interface Affected {
   readonly isPartial: boolean;
   /** The change reaches data outside `groups`, whose use nobody has watched. Absent in the journals of older releases. */
   readonly isUnwatched?: boolean;
+  /** The change leaves these keys out. `names` are the families that the sample shows. */
+  readonly registrations?: RegistrationRule & { readonly names: readonly string[] };
+  /** The key patterns or collections with live sessions that end. */
+  readonly sessions?: readonly string[];
+  /** They may go back, and `stays` does not. */
+  readonly counters?: { readonly names: readonly string[]; readonly stays: readonly string[] };
 }
 
 /** What a run has found just before its change. */
@@ -101,10 +135,14 @@ export function needsWorkersStopped({ system, effect }: Pick<DataChange, 'system
   return system === 'redis' ? effect !== 'leaves' && effect !== 'edits' : effect === 'replaces' || effect === 'drops';
 }
 
-/** Each key is written at once, so the workers of a plain queue meet no half of it while it stays. */
-export function mustStopFor(change: Pick<DataChange, 'system' | 'effect'>, { isPlain }: AffectedGroup): boolean {
+/** Each key is written at once, so the workers of a plain queue meet no half of it while it stays. They would still run copied jobs. */
+export function mustStopFor(change: Pick<DataChange, 'system' | 'effect'>, { isPlain, copy }: AffectedGroup): boolean {
+  if (copy?.bringsJobs) return true;
   return needsWorkersStopped(change) && (!isPlain || change.effect === 'replaces' || change.effect === 'removes');
 }
+
+/** For the names of the keys that come. A plan is waited for, and a run reads all of them. */
+export const PLAN_READING_MS = 2000;
 
 /** Workers that poll do so about every five seconds, or more often. */
 export const LONGEST_POLL_MS = 5300;

@@ -20,6 +20,7 @@ import {
   type AffectedGroup,
   type CollectionsChange,
 } from './affected.ts';
+import { sessionsAndCountersOfCollections } from './sessions-and-counters.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 
 const AT_ONCE = 8;
@@ -37,24 +38,31 @@ export function readAffectedCollections(context: ServerContext, change: Collecti
       isReplaced && hasServedChangeStreams(client),
     ]);
     const changed = new Set(change.namespaces);
-    const reached = groupCollections(collections, marks).filter(
+    const replaced = change.namespaces.filter((namespace) => !change.added?.includes(namespace));
+    const all = groupCollections(collections, marks);
+    const beside = await sessionsAndCountersOfCollections(client, change, { collections, groups: all }, nullIfRefused);
+    const reached = all.filter(
       (group) => belongsTogether(group) && group.members.some((member) => changed.has(member)),
     );
     const groups = reached.map(({ system, database, members, purpose }): AffectedGroup => {
       const name = members.filter((member) => changed.has(member)).join(', ');
       const leftOut = members.filter((member) => !changed.has(member));
       const unused = { use: 'none', workers: 0, applications: [] } as const;
-      return { system, database, members, purpose, name, leftOut, isLinked: members.length > 1, ...unused };
+      const bringsJobs = change.old?.some(({ namespace, documents }) => documents > 0 && members.includes(namespace));
+      const copy = { bringsJobs: bringsJobs === true, hasOwn: members.some((member) => replaced.includes(member)) };
+      const ofCopy = change.isCopy && purpose === 'queue' && { copy };
+      return { system, database, members, purpose, name, leftOut, isLinked: members.length > 1, ...unused, ...ofCopy };
     });
-    if (inventory === null) return { groups };
+    if (inventory === null) return { groups, ...beside };
     const used = groups.length > 0 && hasApplications(inventory) ? await watchUse(context, groups) : new Set();
     const isAnyOpen = inventory.holds.some(({ kind }) => kind === 'change-stream');
     return {
       groups: groups.map((group) => ({ ...group, use: used === null ? 'maybe' : used.has(group) ? 'seen' : 'none' })),
-      streams: streamsOn(inventory, change.namespaces),
-      spoilsTokens: change.isRecovery === true || (hasHadStreams && !isAnyOpen),
+      ...beside,
+      streams: streamsOn(inventory, replaced),
+      spoilsTokens: change.isRecovery === true || (hasHadStreams && !isAnyOpen && replaced.length > 0),
       unread: used === null ? ['top'] : [],
-      isUnwatched: change.namespaces.some((namespace) => !groups.some(({ members }) => members.includes(namespace))),
+      isUnwatched: replaced.some((namespace) => !groups.some(({ members }) => members.includes(namespace))),
     };
   });
 }

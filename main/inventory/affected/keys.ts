@@ -19,6 +19,8 @@ import {
   type KeysChange,
 } from './affected.ts';
 import { readConsumerEvidence, type ConsumerEvidence } from './consumers.ts';
+import { Registrations } from './registrations.ts';
+import { sessionsAndCountersOfKeys } from './sessions-and-counters.ts';
 
 const FIRST_WATCH_MS = 1200;
 /** Redis counts the idle time of a client in whole seconds. */
@@ -41,15 +43,20 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
   const isPartial = change.old?.isWhole === false;
   const mayHideQueue = async (keys: SampledKeys, known?: readonly Queue[]): Promise<boolean> =>
     hasEntries(keys, isChosen, known) && (await readConsumers()).isPossible;
+  const besideQueues = (groups: readonly DataGroup[], changed: SampledKeys): Partial<Affected> => ({
+    ...registrationsAmong(groups, chosenOf(old, isChosen), change),
+    ...sessionsAndCountersOfKeys(context, change, groups, chosenOf(changed, isChosen)),
+  });
 
   if (change.old && !change.reachesNewer) {
-    const groupOf = keyGroupFinder(groupSampledKeys(old, marks).filter(belongsTogether));
+    const groups = groupSampledKeys(old, marks);
+    const groupOf = keyGroupFinder(groups.filter(belongsTogether));
     const isAnyQueue = [...old].some(([database, own]) =>
       own.some(({ name }) => isChosen(name, database) && groupOf(database, name)),
     );
     const clients = () => readInventory(context, { depth: 'applications', systems: ['redis'] });
     if (!isAnyQueue && !((await mayHideQueue(old)) && hasApplications(await clients())))
-      return { isPartial, isUnwatched: true };
+      return { isPartial, isUnwatched: true, ...besideQueues(groups, old) };
   }
   for (let watchMs = 0; ; watchMs = watchMs === 0 ? FIRST_WATCH_MS : LONGEST_POLL_MS) {
     const keys = new Map(old);
@@ -65,6 +72,7 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
     const groups = reachedQueues(inventory, change, keys, changed, isChosen).map((queue) => ({
       ...usedBy(inventory, queue, hasHeldJobs(queue, keys, old)),
       isPlain: isPlain(queue, keys),
+      ...whatComes(queue, change, chosenOf(old, isChosen), keys),
     }));
     const isUnsure =
       groups.some((group) => group.use !== 'seen' && mustStopFor(change, group)) ||
@@ -80,11 +88,58 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
         own.some(({ name }) => isChosen(name, database) && !queueOf(database, name)),
       );
     const unread = unreadOf(inventory, groups);
-    return { groups: [...groups, ...partedGroups(inventory, change)], isPartial, isUnwatched, unread };
+    const beside = besideQueues(inventory.groups, changed);
+    return { groups: [...groups, ...partedGroups(inventory, change)], isPartial, isUnwatched, unread, ...beside };
   }
 }
 
 type IsChosen = NonNullable<KeysChange['isChosen']>;
+
+const chosenOf = (keys: SampledKeys, isChosen: IsChosen): SampledKeys =>
+  new Map([...keys].map(([database, own]) => [database, own.filter(({ name }) => isChosen(name, database))]));
+
+/** Of all queues, because one without jobs is not reached, and its workers are registered all the same. */
+function registrationsAmong(
+  groups: readonly DataGroup[],
+  old: SampledKeys,
+  { typed }: KeysChange,
+): Pick<Affected, 'registrations'> {
+  const queues = groups.flatMap(({ system, database, members, purpose }) =>
+    purpose === 'queue' ? { system, database, members, purpose } : [],
+  );
+  if (typed === undefined || queues.length === 0) return {};
+  const registrations = new Registrations({ queues, typed });
+  for (const [database, own] of old) for (const key of own) registrations.has(database, key);
+  return { registrations: { queues, typed, names: registrations.found } };
+}
+
+/** `chosen`: the old keys that come. `all` has the live keys too. */
+function whatComes(
+  queue: Queue,
+  { old, isCopy }: KeysChange,
+  chosen: SampledKeys,
+  all: SampledKeys,
+): Pick<AffectedGroup, 'mayHaveHeld' | 'copy'> {
+  if (old === undefined) return {};
+  const queueOf = keyGroupFinder([queue]);
+  const hasRole = (key: Buffer, ...roles: readonly string[]): boolean =>
+    queueOf(queue.database, key) !== undefined && roles.includes(roleInQueue(queue, key));
+  const hasJobs = ({ name }: SampledKey): boolean => hasRole(name, 'jobs', 'held');
+  const saved = old.keys.get(queue.database) ?? [];
+  const held =
+    old.held?.flatMap(([database, key]) => (database === queue.database ? key : [])) ?? saved.map(({ name }) => name);
+  // The taken entries of a stream lie in the stream itself.
+  const hasGroups = saved.some((key) => key.consumedBy === 'consumer-group' && hasJobs(key));
+  return {
+    mayHaveHeld: !old.isWhole || hasGroups || held.some((key) => hasRole(key, 'held')),
+    ...(isCopy && {
+      copy: {
+        bringsJobs: (chosen.get(queue.database) ?? []).some((key) => holdsEntries(key.type) && hasJobs(key)),
+        hasOwn: (all.get(queue.database) ?? []).some((key) => key.weight > 0 && hasJobs(key)),
+      },
+    }),
+  };
+}
 
 /** The worker of an unknown queue may be busy with a job during a short watch. */
 function hasUnexplainedPops({ hasPops }: ConsumerEvidence, { groups }: Inventory): boolean {

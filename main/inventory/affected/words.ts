@@ -1,15 +1,25 @@
 // What a plan says about those whom it affects, and what its result says afterwards.
 
-import { someOf, wordingsOf, wordingToText, type Text, type Wording } from '../../../shared/text.ts';
+import { applicationNotesKey } from '../../../shared/model/runs/conclusion.ts';
+import type { StepJournal } from '../../../shared/model/runs/journal-key.ts';
+import { wordingsOf, wordingToText, type Text, type Wording } from '../../../shared/text.ts';
 import { mustStopFor, type Affected, type AffectedGroup, type ChangeEffect } from './affected.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import type { Registrations } from './registrations.ts';
 
 export const affectedWords = wordingsOf(en, ar);
 
-const MOST_NAMES = 5;
-const listed = (names: readonly string[]): string => someOf([...new Set(names)].filter(Boolean), MOST_NAMES);
-const namesOf = (groups: readonly AffectedGroup[]): string => listed(groups.map(({ name }) => name));
+/** The operator has to act on each name, so only a list that nobody would read is cut, and it then says how many are left. */
+const MOST_NAMES = 50;
+
+export function listed(all: readonly string[]): Wording | string {
+  const distinct = [...new Set(all)].filter(Boolean);
+  const [names, more] = [distinct.slice(0, MOST_NAMES).join(', '), distinct.length - MOST_NAMES];
+  return more > 0 ? affectedWords('more', { names, more }) : names;
+}
+
+const namesOf = (groups: readonly AffectedGroup[]): Wording | string => listed(groups.map(({ name }) => name));
 const isQueue = ({ purpose }: AffectedGroup): boolean => purpose === 'queue';
 
 export const groupsInUse = (affected: Affected): readonly AffectedGroup[] =>
@@ -20,10 +30,12 @@ export function inUseLines(affected: Affected): readonly Wording[] {
   const who = listed(seen.flatMap(({ applications }) => applications));
   const count = seen.reduce((sum, { workers }) => sum + workers, 0);
   const commands = listed(affected.unread);
+  const suspects = listed(maybe.flatMap(({ applications }) => applications));
+  const doubt = commands ? 'maybe.refused' : suspects ? 'maybe.by' : 'maybe';
   const lines = [
     seen.length > 0 &&
       affectedWords(count > 0 ? 'workers' : who ? 'used.by' : 'used', { count, who, names: namesOf(seen) }),
-    maybe.length > 0 && affectedWords(commands ? 'maybe.refused' : 'maybe', { commands, names: namesOf(maybe) }),
+    maybe.length > 0 && affectedWords(doubt, { commands, who: suspects, names: namesOf(maybe) }),
   ];
   return [...lines.filter((line) => line !== false), ...unreadLines(affected)];
 }
@@ -40,21 +52,58 @@ const BRINGS_JOBS_BACK: ReadonlySet<ChangeEffect> = new Set(['replaces', 'overwr
 /** `isChecked`: a check of the plan names the workers. */
 export function planLines(affected: Affected, isChecked = false): readonly Wording[] {
   const { system, effect, groups, isPartial } = affected;
-  const queues = groups.filter(isQueue);
+  const queues = groups.filter((each) => isQueue(each) && !each.copy);
   // A plain queue has no keys that could be mixed, and none that lock a job.
   const isPlain = system === 'redis' && queues.every((each) => each.isPlain);
   const ofKind = effect === 'reverts' && system === 'mongo' ? 'plan.reverts.documents' : (`plan.${effect}` as const);
   const key = isPlain && (effect === 'reverts' || effect === 'fills') ? (`plan.${effect}.plain` as const) : ofKind;
   return [
     ...(isChecked ? [] : inUseLines(affected)),
-    ...(queues.length > 0 ? [affectedWords(key, { names: namesOf(queues) })] : []),
-    ...(queues.length > 0 && BRINGS_JOBS_BACK.has(effect) && !isPlain
-      ? [affectedWords('locked', { names: namesOf(queues) })]
-      : []),
+    ...lineAbout(key, queues),
+    ...lineAbout(
+      'plan.copies',
+      groups.filter(({ copy }) => copy?.bringsJobs),
+    ),
+    ...lineAbout(
+      'plan.copies.own',
+      groups.filter(({ copy }) => copy?.hasOwn),
+    ),
+    ...lineAbout(
+      'locked',
+      queues.filter((each) => BRINGS_JOBS_BACK.has(effect) && !each.isPlain && each.mayHaveHeld !== false),
+    ),
+    ...registrationLines('plan', affected.registrations?.names ?? []),
+    ...sessionLines(affected),
+    ...counterLines(affected, 'plan'),
     ...partLines(affected),
     ...streamLines(affected, 'plan'),
-    ...(isPartial && queues.length === 0 && !isUnread(affected) ? [affectedWords('partial')] : []),
+    ...(isPartial && !groups.some(isQueue) && !isUnread(affected) ? [affectedWords('partial')] : []),
   ];
+}
+
+function lineAbout(key: Parameters<typeof affectedWords>[0], groups: readonly AffectedGroup[]): readonly Wording[] {
+  return groups.length > 0 ? [affectedWords(key, { names: namesOf(groups) })] : [];
+}
+
+/** Tells the run's result which registrations a step has left out. */
+export async function noteRegistrations(journal: StepJournal, registrations?: Registrations): Promise<void> {
+  const lines = registrationLines('result', registrations?.found ?? []);
+  if (lines.length > 0) await journal.record(applicationNotesKey('registrations'), lines);
+}
+
+function registrationLines(when: 'plan' | 'result', names: readonly string[]): readonly Wording[] {
+  return names.length > 0 ? [affectedWords(`${when}.registrations`, { names: listed(names) })] : [];
+}
+
+function sessionLines({ sessions = [], effect }: Affected): readonly Wording[] {
+  const key = effect === 'replaces' || effect === 'mixes' ? 'plan.sessions.replaced' : 'plan.sessions';
+  return sessions.length > 0 ? [affectedWords(key, { names: listed(sessions) })] : [];
+}
+
+function counterLines({ counters }: Affected, when: 'plan' | 'result'): readonly Wording[] {
+  return counters
+    ? [affectedWords(`${when}.counters`, { names: listed(counters.names), others: listed(counters.stays) })]
+    : [];
 }
 
 const RESULTS = {
@@ -74,11 +123,15 @@ const RESULTS = {
 /** What to restart, and what will run again. */
 export function resultLines(affected: Affected): readonly Wording[] {
   const { effect, groups } = affected;
-  const queues = groups.filter(isQueue);
-  const names = namesOf(queues);
+  const queues = groups.filter((each) => isQueue(each) && !each.copy);
   const key = RESULTS[effect];
   return [
-    ...(queues.length > 0 && key !== null ? [affectedWords(`result.${key}`, { names })] : []),
+    ...(key === null ? [] : lineAbout(`result.${key}`, queues)),
+    ...lineAbout(
+      'result.copies',
+      groups.filter(({ copy }) => copy?.bringsJobs),
+    ),
+    ...counterLines(affected, 'result'),
     ...partLines(affected),
     ...streamLines(affected, 'result'),
     ...unreadLines(affected),
@@ -105,8 +158,15 @@ export function doubtLines(affected: Affected, isAnswered: boolean): readonly Wo
   const used = groupsInUse(affected).filter(({ use }) => use === 'seen' || !isAnswered);
   const ended = isAnswered ? [] : affected.streams.filter(({ isEnded }) => isEnded);
   return [
-    ...[...Map.groupBy(used, isQueue)].map(([isOfQueues, own]) =>
-      affectedWords(isOfQueues ? 'doubt' : 'doubt.part', { names: namesOf(own) }),
+    ...[
+      ...Map.groupBy(
+        used.filter(({ copy }) => !copy?.bringsJobs),
+        isQueue,
+      ),
+    ].map(([isOfQueues, own]) => affectedWords(isOfQueues ? 'doubt' : 'doubt.part', { names: namesOf(own) })),
+    ...lineAbout(
+      'doubt.copies',
+      used.filter(({ copy }) => copy?.bringsJobs),
     ),
     ...(isAnswered || !['replaces', 'reverts'].includes(affected.effect) ? [] : partLines(affected)),
     ...(ended.length > 0 ? [affectedWords('doubt.streams', { names: listed(ended.map(({ on }) => on)) })] : []),

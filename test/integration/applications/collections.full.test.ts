@@ -104,3 +104,14 @@ test('an update and a TTL index name a queue, and a new name for a file needs no
   assert.match(await warningsOf('mongo.create-index', 'shop.fs.files', ttl), /belong together/);
   assert.equal(await warningsOf('mongo.create-index', 'shop.outgoing', index), '');
 });
+
+test('a restore names the counters that go back without their collection, and the sessions that end', async () => {
+  await named('counters').insertOne({ _id: 'invoiceId', seq: 1 });
+  await Promise.all(['invoices', 'sessions'].map((name) => named(name).insertOne({ _id: 1 })));
+  await bench.take({ verify: 'false' });
+  const said = async (collections: string) =>
+    liveWarningsOf(await bench.plan('backup.restore', { ...IN_PLACE, collections }));
+  assert.match(await said('shop.counters'), /shop\.counters.* shop\.invoices does/);
+  assert.doesNotMatch(await said('shop.counters,shop.invoices'), /shop\.counters/);
+  assert.match(await said('shop.sessions'), /sessions in shop\.sessions/);
+});

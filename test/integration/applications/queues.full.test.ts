@@ -124,7 +124,7 @@ test('a restore mixes no old keys of a queue with new ones, and writes a whole q
   });
   await work();
   const whole = await bench.run('backup.restore', { until, redisConflict: 'replace', redisNewer: 'remove' });
-  assert.match(sent.join(' '), /^MULTI (?:RESTORE )+(?:UNLINK )+EXEC$/);
+  assert.match(sent.join(' '), /^MULTI (?:RESTORE )+(?:UNLINK )+(?:RESTORE )+EXEC$/);
   assert.match(liveWarningsOf(whole.plan), /1 worker uses the queue.*\n.*run again/);
   assert.equal(whole.run.status, 'incomplete');
   assert.match(reportOf(whole), /not known to be stopped.*\nRestart the workers/);
@@ -207,4 +207,41 @@ test('a restore of a sorted set watches the traffic only once the server has ser
     return (await application.info('commandstats')).includes('cmdstat_monitor');
   }
   assert.deepEqual([await isWatchedAfter('zcard'), await isWatchedAfter('zpopmin')], [false, true]);
+});
+
+test('neither a restore nor a revert brings back the registration of a worker, unless it is named', async (t) => {
+  const { bench, send, windowOf } = await openSite(t);
+  await send('hset rq:worker:mailer state idle', 'expire rq:worker:mailer 480', 'sadd rq:queues rq:queue:default');
+  const ways = async (window: Record<string, string>) =>
+    [
+      ['backup.revert', window],
+      ['backup.restore', { set: 'newest' }],
+    ] as const;
+  await bench.take();
+  for (const [id, asked] of await ways(await windowOf(() => send('flushall')))) {
+    const run = await bench.run(id, asked);
+    assertDone(run);
+    assert.deepEqual(await send('keys rq:*', 'flushall'), [['rq:queues'], 'OK'], id);
+    for (const said of [liveWarningsOf(run.plan), reportOf(run)]) assert.match(said, /rq:worker:/, id);
+  }
+  assertDone(await bench.run('backup.restore', { set: 'newest', redisKeys: 'rq:worker:*' }));
+  assert.deepEqual(await send('keys rq:*'), [['rq:worker:mailer']]);
+});
+
+test('a plan names the sessions that end, the counters that go back alone, and only jobs that were held', async (t) => {
+  const { bench, send, add, drain, now } = await openSite(t);
+  await add('done');
+  await drain();
+  await add('waiting');
+  await send('set order:counter 7', 'set order:7 x', 'set sess:1 a ex 600');
+  const until = await now();
+  await send('incr order:counter', 'set order:8 x', 'set sess:2 b ex 600');
+  const said = async (more: Record<string, string>): Promise<boolean[]> => {
+    const lines = liveWarningsOf(await bench.plan('backup.restore', { until, redisConflict: 'replace', ...more }));
+    return [/order:counter/, /sess:\*/, /bull:mail:\*.*lock/].map((each) => each.test(lines));
+  };
+  assert.deepEqual(await said({ redisKeys: 'order:counter' }), [true, false, false]);
+  assert.deepEqual(await said({ redisNewer: 'remove' }), [false, true, false]);
+  await send('lmove bull:mail:wait bull:mail:active right left');
+  assert.deepEqual(await said({ until: await now(), redisKeys: 'bull:*' }), [false, false, true]);
 });

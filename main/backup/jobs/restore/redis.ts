@@ -30,6 +30,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { RestoreWords } from '../word-keys.ts';
 import { RESTORED_QUEUES, withoutQueues } from '../../affected/restored-queues.ts';
+import { noteRegistrations } from '../../../inventory/affected/words.ts';
 import { decideQueues } from './queues.ts';
 import { noteComparison, type RestoreComparison } from '../../restore/run/comparison.ts';
 
@@ -106,6 +107,7 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
           context.note(text('redis.again'));
         },
       });
+      await noteRegistrations(context, options.registrations);
       if (removed > 0) await context.record(REMOVED_OF_QUEUES, removed);
       const own =
         mayHaveSkippedOwn || (isRepeated && replied.skipped > 0) ? await countOwnAmongSkipped(context, replied) : 0;
@@ -135,6 +137,7 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
         (pattern !== '*' || database !== undefined) &&
         !undoesCopy &&
         !context.recorded(RESTORED_QUEUES) &&
+        !options.registrations?.found.length &&
         Object.values(figures).every((count) => count === 0);
       // With `removesNewer`, a pattern may be meant for keys that did not exist then.
       if (

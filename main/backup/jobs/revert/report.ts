@@ -21,7 +21,7 @@ import { runningWrites, runningWriteText } from '../../../steps/running-writes.t
 import type { RevertWords } from '../word-keys.ts';
 import { AROUND_MS } from '../../revert/ledger/count-log.ts';
 import { applicationNotesKey } from '../../../../shared/model/runs/conclusion.ts';
-import { affectedWords } from '../../../inventory/affected/words.ts';
+import { affectedWords, listed } from '../../../inventory/affected/words.ts';
 import { isQueueLeft } from '../../affected/reverted-queues.ts';
 
 const text = textsOf<RevertWords>();
@@ -71,9 +71,7 @@ export async function reportQueues(
   if (database === 'mongo') return leftOfQueues && context.missing('queues', wordingToText(leftOfQueues));
   const names = (context.recorded(REVERTED_QUEUES) ?? []).flatMap((queue) => (isQueueLeft(queue) ? [] : queue.name));
   if (names.length > 0 && !asked.undo)
-    await context.record(applicationNotesKey(database), [
-      affectedWords('result.reverts', { names: someOf(names, MOST_FAMILIES) }),
-    ]);
+    await context.record(applicationNotesKey(database), [affectedWords('result.reverts', { names: listed(names) })]);
 }
 
 /** A mistyped pattern, `_id` or field must not pass for a revert. `counts` are those of all databases. */

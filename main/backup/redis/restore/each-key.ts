@@ -1,6 +1,7 @@
 // Walks the chosen keys of a set, several shards at once, so that several nodes of the target have work.
 
 import type { Clock } from '../../../../shared/clock.ts';
+import type { Registrations } from '../../../inventory/affected/registrations.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { RedisShardManifest, type RedisManifest } from '../../set/manifest.ts';
@@ -10,7 +11,7 @@ import { idleWorkerThreads } from '../../workers/spare-workers.ts';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
 import { DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../../servers/redis/rdb/restore-payload.ts';
-import { HASH_FIELD_TTL_RDB_TYPES, RedisValue } from '../values/redis-value.ts';
+import { HASH_FIELD_TTL_RDB_TYPES, redisKindOfRdbType, RedisValue } from '../values/redis-value.ts';
 import type { RestoreTargetLimits } from './target.ts';
 
 export type KeyFilter = (key: Buffer, database: number) => boolean;
@@ -25,6 +26,8 @@ export interface KeyRestoreContext {
   readonly database: number | null;
   /** Passes over keys that the target cannot take. Absent: there are none. */
   readonly limits?: RestoreTargetLimits;
+  /** Passes over the keys that only say that a worker is alive. */
+  readonly registrations?: Registrations | undefined;
   /** Moves the expiry of keys by the time since their shard was copied; null keeps it. */
   readonly shiftsToMs: number | null;
   readonly clock: Clock;
@@ -72,7 +75,7 @@ export async function eachKeyToRestore(
   onKey: (key: KeyToRestore) => Promise<void> | undefined,
   onUnfit?: (why: UnrestorableReason, key: Buffer, database: number) => void,
 ): Promise<void> {
-  const { set, inSet, filter, database, limits, shiftsToMs, signal, onKeys } = options;
+  const { set, inSet, filter, database, limits, registrations, shiftsToMs, signal, onKeys } = options;
   let [keys, reportAtMs] = [0, 0];
   const report = (): void => {
     reportAtMs = performance.now() + REPORT_EVERY_MS;
@@ -84,6 +87,11 @@ export async function eachKeyToRestore(
       for (const entry of entries) {
         if (database !== null && entry.database !== database) continue;
         if (filter !== null && !filter(entry.key, entry.database)) continue;
+        if (
+          entry.expiresAtMs !== null &&
+          registrations?.has(entry.database, { name: entry.key, type: redisKindOfRdbType(entry.type), hasTtl: true })
+        )
+          continue;
         const unfit = limits === undefined ? null : whyUnfit(entry, limits);
         if (unfit !== null) {
           onUnfit?.(unfit, entry.key, entry.database);

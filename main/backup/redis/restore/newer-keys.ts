@@ -46,7 +46,8 @@ export async function compareKeyNames(
   const note = (key: Buffer, database: number): undefined =>
     void (all[known++] = redisKeyFingerprint({ database, key }));
   await eachKeyToRestore(
-    options,
+    // A registration that is not restored is no newer key either.
+    { ...options, registrations: undefined },
     (chosen) => {
       if (onOld && !hasExpired(chosen, options.clock)) onOld(chosen.key, chosen.database);
       return hasExpiredAt(chosen, thenMs) ? undefined : note(chosen.key, chosen.database);

@@ -7,6 +7,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { writingKeys } from '../../../servers/redis/bulk/key-writer.ts';
 import type { KeyWrites } from '../../../servers/redis/bulk/key-writes.ts';
 import {
+  countRemoved,
   refusedKeyError,
   RefusedKeys,
   type KeyRefusal,
@@ -19,6 +20,7 @@ import { RDB_MODULE_TYPE, decodeRedisModuleName } from '../../../servers/redis/r
 import { readBackupFileRange } from '../../set/read-file.ts';
 import { type KeyToRestore, eachKeyToRestore, type KeyRestoreContext, type UnrestorableReason } from './each-key.ts';
 import { hasExpired } from './keys.ts';
+import { eachKeyNotInBackup } from './newer-keys.ts';
 import { HeldQueues, mayHoldJobs, type WholeQueues } from './whole-queues.ts';
 import { settingsToRaise } from '../../../servers/redis/bulk/write-limits.ts';
 
@@ -65,9 +67,9 @@ export async function restoreKeys(options: RestoreKeysOptions): Promise<Restored
 }
 
 async function restoreOnce(options: RestoreKeysOptions, writes: KeyWrites): Promise<RestoredKeys> {
-  let [restored, skipped, expired, mayHaveSkippedOwn] = [0, 0, 0, false];
-  const { clock, conflict, set } = options;
-  const held = options.whole?.queues.length ? new HeldQueues(options, options.whole, writes) : null;
+  let [restored, skipped, expired, removed, mayHaveSkippedOwn] = [0, 0, 0, 0, false];
+  const { clock, conflict, set, whole, signal } = options;
+  const held = whole?.queues.length ? new HeldQueues(whole.queues, writes) : null;
   const left = new RefusedKeys<UnrestoredKeys['why']>();
   let firstRefusal: AppError | undefined;
   const large: KeyToRestore[] = [];
@@ -96,7 +98,7 @@ async function restoreOnce(options: RestoreKeysOptions, writes: KeyWrites): Prom
       ? onResultOf(decodeRedisModuleName(Object.assign(new RdbCursor(), { bytes: start }).number64()))
       : usual;
   const placeOf = ({ key, database, expiresAtMs }: KeyToRestore) => {
-    const replaces = conflict === 'replace' || held?.replaces({ key, database }) === true;
+    const replaces = conflict === 'replace' || (whole?.replaces && held?.has({ key, database })) === true;
     return { key, database, expiresAtMs, replaces };
   };
 
@@ -128,9 +130,16 @@ async function restoreOnce(options: RestoreKeysOptions, writes: KeyWrites): Prom
   });
   // A worker takes a job at once, and then needs the key with its data.
   for (const chosen of large) if (!mayHoldJobs(chosen.type)) await sendLarge(chosen);
-  await held?.write();
+  if (held && whole!.removesNewer) {
+    const onRemoved = countRemoved((keys) => (removed += keys));
+    const filter = (key: Buffer, database: number): boolean => held.has({ key, database });
+    await eachKeyNotInBackup({ ...options, filter }, async (database, keys) => {
+      for (const key of keys) await held.remove({ key, database }, onRemoved);
+    });
+  }
+  await held?.write(signal);
   await writes.flush();
   for (const chosen of large) if (mayHoldJobs(chosen.type)) await sendLarge(chosen);
   if (restored + skipped === 0 && firstRefusal) throw firstRefusal;
-  return { restored, skipped, mayHaveSkippedOwn, expired, removed: held?.removed ?? 0, left: left.reasons };
+  return { restored, skipped, mayHaveSkippedOwn, expired, removed, left: left.reasons };
 }

@@ -19,6 +19,7 @@ import {
 import { definitionBytes, definitionLabel, type RedisDefinition } from '../../redis/definitions/definition.ts';
 import { readBackupInventory } from '../../redis/definitions/in-backup.ts';
 import { RDB_MODULE_TYPE } from '../../../servers/redis/rdb/rdb-grammar.ts';
+import { registrationsOfRun } from '../../../inventory/affected/registrations.ts';
 import { withRestoredQueues } from '../../affected/restored-queues.ts';
 
 const SHIFTS_TO_MS = journalKey<number>('redis-shifts-to');
@@ -38,6 +39,7 @@ export async function keyRestoreOptions(
     inSet,
     filter: withRestoredQueues(context, keys === undefined ? null : compileKeyPattern(keys)),
     database: database ?? null,
+    registrations: registrationsOfRun(context),
     ...(leavesUnfit && { limits: await readRestoreTargetLimits(context.redis!) }),
     shiftsToMs: shiftsTimes ? await shiftsTo(context) : null,
     clock: await redisClock(context.redis!, context.clock),

@@ -24,6 +24,8 @@ import {
 import { collectionExpiryOf } from '../../../servers/mongo/collections/expiry.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
 import { SYSTEM_DATABASES } from '../../../servers/mongo/mongo-access.ts';
+import { likelyQueuesFirst } from '../../../inventory/collection-groups.ts';
+import { readFieldNames } from '../../../inventory/mongo.ts';
 import { runbookOffer, liveWarning } from '../../../steps/make-steps.ts';
 import { namingApplications } from '../../applications/affected-runbook.ts';
 import {
@@ -214,8 +216,20 @@ async function describeChanges(
 export const mongoCopyFromRunbook = namingApplications<CollectionsCopyData>(runbook, {
   system: 'mongo',
   acts: { mongo: 'place' },
-  changeOf(_context, data) {
-    const namespaces = replacedBy(data);
-    return namespaces.length === 0 ? null : { system: 'mongo', effect: 'replaces', namespaces };
+  async changeOf(context, data) {
+    const source = await openSource(context, data.from, 'mongo');
+    const stored = new Map(
+      data.entries.flatMap(({ type, from, to }) => (type === 'collection' ? [[namespaceOf(to), from]] : [])),
+    );
+    const old = await mapConcurrently(likelyQueuesFirst([...stored.keys()]), READ_AT_ONCE, async (namespace) => {
+      const { database, name } = stored.get(namespace)!;
+      const fields = await onMongoOf(source, () =>
+        readFieldNames(source.mongo!.client().db(database).collection(name)),
+      );
+      return { namespace, fields, documents: Number(fields.length > 0) };
+    });
+    const [namespaces, replaced] = [targetsOf(data), replacedBy(data)];
+    const added = namespaces.filter((each) => !replaced.includes(each));
+    return { system: 'mongo', effect: 'replaces', namespaces, added, old, isCopy: true };
   },
 });

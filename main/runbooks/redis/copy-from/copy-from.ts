@@ -6,6 +6,8 @@ import { numberParameterSchema } from '../../../../shared/input/number-parameter
 import type { SuggestedRunbook } from '../../../../shared/model/run.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { sumOfEstimates, type KeysEstimate } from '../../../between/redis/survey-copy.ts';
+import { sampleSourceKeys } from '../../../between/redis/sample-source.ts';
+import { PLAN_READING_MS } from '../../../inventory/affected/affected.ts';
 import { noKeysError } from '../../../between/redis/copy-keys.ts';
 import { chosenDatabases, keyPatternsOf } from '../../../between/redis/choose-keys.ts';
 import { runbookOffer } from '../../../steps/make-steps.ts';
@@ -128,10 +130,20 @@ function waysBack({ keys, databases }: KeysCopyData): readonly SuggestedRunbook[
 export const redisCopyFromRunbook = namingApplications<KeysCopyData>(runbook, {
   system: 'redis',
   acts: { redis: 'copy' },
-  changeOf: (_context, data) => ({
-    system: 'redis',
-    effect: data.existing === 'keep' ? 'fills' : 'mixes',
-    database: onlyDatabaseOf(data) ?? null,
-    patterns: keyPatternsOf(data.keys),
-  }),
+  async changeOf(context, data) {
+    const [{ databases, existing }, patterns] = [data, keyPatternsOf(data.keys)];
+    const { redis } = await openSource(context, data.from, 'redis');
+    const untilMs = context.runId === undefined ? performance.now() + PLAN_READING_MS : Infinity;
+    return {
+      system: 'redis',
+      effect: existing === 'keep' ? 'fills' : 'mixes',
+      database: onlyDatabaseOf(data) ?? null,
+      patterns,
+      typed: patterns,
+      isChosen: (_key, database) => databases.some(([, to]) => to === database),
+      old: await sampleSourceKeys(redis!, { databases, patterns, untilMs, signal: context.signal }),
+      reachesNewer: existing === 'replace',
+      isCopy: true,
+    };
+  },
 });

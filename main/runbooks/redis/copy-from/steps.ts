@@ -14,6 +14,9 @@ import {
 import { findChosenKeys, keyPatternsOf, readChosenDefinitions } from '../../../between/redis/choose-keys.ts';
 import { createDefinitions, missingDefinitionsWords } from '../../../backup/redis-data.ts';
 import { discardUnfinishedRescue, takeRescueBackup } from '../../../backup/take.ts';
+import { affectedKey } from '../../../inventory/affected/affected.ts';
+import { registrationsOfRun } from '../../../inventory/affected/registrations.ts';
+import { noteRegistrations } from '../../../inventory/affected/words.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { collectGarbageOverBudget } from '../../../kit/garbage.ts';
 import { walkingKeys } from '../../../servers/redis/bulk/key-walk.ts';
@@ -37,10 +40,10 @@ export const copyActs = (data: KeysCopyData): readonly ActStep[] => [
   compareCopyStep(
     data,
     'redis',
-    () =>
+    (context) =>
       data.databases.map(([database, otherDatabase]) => {
-        const skipsExtra = data.existing !== 'replace';
-        return { keys: data.keys, database, otherDatabase, allowsIdlePatterns: true, skipsExtra };
+        const [skipsExtra, registrations] = [data.existing !== 'replace', registrationsOfRun(context)];
+        return { keys: data.keys, database, otherDatabase, allowsIdlePatterns: true, skipsExtra, registrations };
       }),
     (context, counts) => expectedComparison(data, counts, context.recorded(EXISTED) ?? 0),
   ),
@@ -61,7 +64,14 @@ function expectedComparison(
 }
 
 async function keysCopyOf(context: StepContext, { from, keys, databases }: KeysCopyData): Promise<KeysCopy> {
-  return { context, source: await openSource(context, from, 'redis'), databases, patterns: keyPatternsOf(keys) };
+  return {
+    context,
+    source: await openSource(context, from, 'redis'),
+    databases,
+    patterns: keyPatternsOf(keys),
+    queues: (context.recorded(affectedKey('redis'))?.groups ?? []).filter(({ copy }) => copy?.bringsJobs),
+    registrations: registrationsOfRun(context),
+  };
 }
 
 const noteMovedSlots = (context: StepContext): Promise<void> =>
@@ -116,6 +126,7 @@ const copyStep = (data: KeysCopyData): ActStep =>
         context.progress({ done, total: Math.max(total, done), unit: 'keys', detail: null }),
       );
       await context.record(EXISTED, copied.existed);
+      await noteRegistrations(context, copy.registrations);
       for (const [index, { why, ...left }] of copied.left.entries())
         await context.missing(`left ${index}`, text(`left.${why}`, left));
       if (covers === 'part') await noteMovedSlots(context);
