@@ -128,6 +128,9 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     if (lab.profiles()[0]?.id !== profileId) return own;
     return (await import('./lab/sample/sample-caches.ts')).withSampleCaches(own);
   };
+  const watches = lazyService(async () =>
+    (await import('./inventory/usage/watch-store.ts')).createUsageWatches({ ...inSettings, folder: paths.data }),
+  );
   let started: RunbookEngine | undefined; // the runs come after the fleet they act on
   const runs = (): RunsState => started?.runs.get().state ?? { runs: {} };
   let recall: ChartHistoryLoader = () => []; // so does the recorder
@@ -228,6 +231,8 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       recollection: session.recollection,
       alertRules: () => alertRules.of(profileId),
       dataMarks: () => dataMarksOf(profileId),
+      lastWatch: () => watches.last(profileId, clock.now()),
+      saveWatch: (watch) => watches.save(profileId, watch),
       partRunner: async () =>
         (await import('./runbooks/remote/kubernetes/parts-file.ts')).openPartRunner(paths.settings),
       slotSizes: scannedSlots.get(session)?.sizes,

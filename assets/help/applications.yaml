@@ -11,12 +11,17 @@ steps:
   - en: Open **Overview**, then **Applications**. The lines lead from each application to its data.
     ar: افتح **نظرة عامة** ثم **التطبيقات**. تصل الخطوط كل تطبيق ببياناته.
     go: '#/applications'
+  - en: To see more lines, press **Watch for 30 seconds…**, and then **Start watching**. Marsad turns the profiler on, and restores its setting afterwards.
+    ar: لرؤية خطوط أكثر اضغط **مراقبة لمدة 30 ثانية…** ثم **بدء المراقبة**. يشغّل مرصد الـ profiler، ثم يعيد ضبطه السابق.
   - en: To correct what some data is for, press it, choose its **Purpose**, and press **Save**.
     ar: لتصحيح الغرض من بيانات اضغط عليها، واختر **الغرض**، ثم اضغط **حفظ**.
 commands:
   - run: marsad applications
     en: Lists the applications and their data.
     ar: يسرد التطبيقات وبياناتها.
+  - run: marsad run applications.watch
+    en: Records for 30 seconds who uses which data.
+    ar: يسجل لمدة 30 ثانية من يستخدم أي بيانات.
   - run: marsad applications --mark cache --keys 'product:*'
     en: Remembers that these keys are a cache.
     ar: يحفظ أن هذه المفاتيح cache.

@@ -15,7 +15,10 @@ export interface ClientConnection extends Pick<Application, 'role' | 'name' | 'd
   readonly isClient: boolean;
 }
 
-export function applicationId(system: InventorySystem, { role, name, driver, user }: ClientConnection): string {
+export function applicationId(
+  system: InventorySystem,
+  { role, name, driver, user }: Pick<Application, 'role' | 'name' | 'driver' | 'user'>,
+): string {
   return [system, role, ...(role === 'application' ? [withoutIds(name), driver] : []), user].join('|');
 }
 
@@ -43,7 +46,9 @@ export function joinApplications(
     };
   });
   const rank = ({ role }: Application): number => Number(role !== 'application');
-  return applications.toSorted((a, b) => rank(a) - rank(b) || b.connections - a.connections);
+  return applications.toSorted(
+    (a, b) => rank(a) - rank(b) || b.connections - a.connections || a.id.localeCompare(b.id),
+  );
 }
 
 export function joinHolds(holds: readonly Hold[]): readonly Hold[] {

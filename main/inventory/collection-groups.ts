@@ -1,7 +1,7 @@
 // Which MongoDB collections belong together, and what they are for. It reads nothing, so it also serves for the collections of a backup.
 
 import type { DataGroup, DataMark } from '../../shared/model/apps/inventory.ts';
-import { MONGO_QUEUE_LIBRARIES } from './libraries.ts';
+import { MONGO_QUEUE_LIBRARIES, MONGO_SESSION_FIELDS } from './libraries.ts';
 import { claimWord, purposeByName, runWord, waitingWord } from './names.ts';
 
 export interface SampledCollection {
@@ -10,6 +10,8 @@ export interface SampledCollection {
   readonly documents: number;
   /** The top-level fields of a few documents, and the fields of its indexes. */
   readonly fields: readonly string[];
+  /** It has a TTL index. */
+  readonly hasTtl?: boolean;
 }
 
 const PLACE = { system: 'mongo', database: 0, usedBy: [] } as const;
@@ -78,15 +80,21 @@ function fileBucketOf({ namespace, fields }: SampledCollection, others: Readonly
   return others.has(`${bucket}.${other}`) || fields.includes(field) ? bucket : null;
 }
 
-function purposeOf({ namespace, fields }: SampledCollection): Pick<DataGroup, 'purpose' | 'evidence'> {
+function purposeOf({ namespace, fields, hasTtl }: SampledCollection): Pick<DataGroup, 'purpose' | 'evidence'> {
   const library = MONGO_QUEUE_LIBRARIES.find((each) => each.fields.every((field) => fields.includes(field)));
   if (library) return { purpose: 'queue', evidence: [{ kind: 'library', detail: library.name }] };
+  if (MONGO_SESSION_FIELDS.every((field) => fields.includes(field)))
+    return { purpose: 'sessions', evidence: [{ kind: 'fields', detail: MONGO_SESSION_FIELDS.join(', ') }] };
   const name = namespace.slice(namespace.indexOf('.') + 1);
   // One sign is not enough: `jobs` may be vacancies, and `users` has `lockedUntil`.
   const [word, claim] = [waitingWord(name), fields.find(claimWord)];
   const run = fields.find((field) => field !== claim && runWord(field) && !/login|password|sign/i.test(field));
   const found = [claim, run].filter((field) => field !== undefined);
-  if (found.length + Number(word !== undefined) < 2) return purposeByName(name);
+  if (found.length + Number(word !== undefined) < 2) {
+    const named = purposeByName(name);
+    const isCache = named.purpose === 'unknown' && named.evidence.length > 0 && hasTtl;
+    return isCache ? { purpose: 'cache', evidence: [...named.evidence, { kind: 'expiry', detail: '' }] } : named;
+  }
   const byName = word === undefined ? [] : [{ kind: 'name', detail: word } as const];
   return { purpose: 'queue', evidence: [...byName, { kind: 'fields', detail: found.join(', ') }] };
 }

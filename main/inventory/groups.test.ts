@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { groupCollections } from './collection-groups.ts';
+import { readValue } from './key-purposes.ts';
 import { groupKeys, groupsMatching, keyGroupFinder } from './key-groups.ts';
 import { groupSampledKeys, KeySampler } from './key-sampler.ts';
 import { readableClientName } from './libraries.ts';
@@ -8,11 +9,18 @@ import { roleInQueue } from './queues.ts';
 
 const ID = '0b1f6c1e-8f0a-4c55-9d53-0c6a1a7e2b11';
 
-/** `name type`, with a `!` behind a key that a worker was seen to consume. */
+/** `name type`, with a `!` behind a key that a worker was seen to consume. Each holds a page, and expires. */
 function groupsOf(keys: string, marks = []) {
   const sampled = keys.split(/,\s*/).map((each) => {
     const [name, type, seen] = each.trim().split(' ');
-    return { name: Buffer.from(name), type, weight: 1, consumedBy: seen && 'consumed' };
+    return {
+      name: Buffer.from(name),
+      type,
+      weight: 1,
+      consumedBy: seen && 'consumed',
+      hasTtl: true,
+      value: readValue('<p>'),
+    };
   });
   const groups = groupKeys(0, sampled, marks);
   return { groups, of: (name: string) => keyGroupFinder(groups)(0, Buffer.from(name)) };
@@ -94,6 +102,44 @@ test('the word "cache" makes no cache of a list, or of a key that stands alone',
   assert.deepEqual(
     ['hy.redis.cache_warm', 'hy.out.cache_warm', 'cache:feed:1', 'cache:page:1'].map((name) => of(name).purpose),
     ['unknown', 'unknown', 'unknown', 'cache'],
+  );
+});
+
+const PRODUCT = '{"sku":"A-1","price":5}';
+const EXPRESS = '{"cookie":{"originalMaxAge":86400000},"cart":[]}';
+for (const [name, value, hasTtl, habits, purpose] of [
+  ['shop:cache:7', null, false, [], 'unknown'],
+  ['shop:cache:7', null, true, ['refilled'], 'unknown'],
+  ['shop:cache:7', PRODUCT, false, [], 'unknown'],
+  ['shop:cache:7', PRODUCT, true, [], 'cache'],
+  ['shop:cache:7', PRODUCT, false, ['refilled'], 'cache'],
+  ['shop:cache:7', PRODUCT, true, ['refilled', 'updated'], 'unknown'],
+  ['shop:cache:7', 'gAAAAABkZXZpY2U=', true, [], 'unknown'],
+  ['shop:cache:7', '{"userId":7}', true, [], 'unknown'],
+  ['shop:cache:7', EXPRESS, true, ['refilled'], 'sessions'],
+  ['login:7', EXPRESS, true, [], 'sessions'],
+  ['login:7', ['userId', 'csrfToken'], true, [], 'sessions'],
+  ['basket:7', PRODUCT, true, ['refilled'], 'unknown'],
+] as const)
+  test(`${name} with ${value}, ${hasTtl ? 'a' : 'no'} TTL and the habits [${habits}] is ${purpose}`, () => {
+    const key = { name: Buffer.from(name), type: 'string', weight: 1, hasTtl, value: value && readValue(value) };
+    const pattern = name.replace('7', '*');
+    const seen = habits.map((habit) => ({ database: 0, pattern, habit }));
+    assert.equal(groupKeys(0, [key], [], seen)[0].purpose, purpose);
+  });
+
+test('a collection is a cache only if its documents expire, and holds sessions by its fields', () => {
+  const groups = groupCollections(
+    [
+      { namespace: 'shop.cache', documents: 1, fields: [] },
+      { namespace: 'shop.pageCache', documents: 1, fields: [], hasTtl: true },
+      { namespace: 'shop.visitCache', documents: 1, fields: ['expires', 'session'], hasTtl: true },
+    ],
+    [],
+  );
+  assert.deepEqual(
+    groups.map(({ purpose }) => purpose),
+    ['unknown', 'cache', 'sessions'],
   );
 });
 

@@ -6,7 +6,7 @@ import type { ServerContext } from '../steps/step.ts';
 import type { InventoryRequest } from './reading.ts';
 
 export interface InventoryOptions extends Partial<
-  Pick<InventoryRequest, 'depth' | 'watchMs' | 'pollMs' | 'otherKeys' | 'onKeys'>
+  Pick<InventoryRequest, 'depth' | 'watchMs' | 'pollMs' | 'otherKeys' | 'onKeys' | 'withRecords'>
 > {
   /** Absent: all that the connection has. */
   readonly systems?: readonly InventorySystem[];
@@ -21,10 +21,14 @@ export const inventoryDatabaseOf = ({ redis }: ServerContext['profile']): number
 
 /** A server that does not answer, and a command that is refused, are named in the result. Rejects if no server of a system answers. */
 export async function readInventory(
-  { profile, redis, mongo, clock, signal, dataMarks }: ServerContext,
+  { profile, redis, mongo, clock, signal, dataMarks, lastWatch }: ServerContext,
   { depth = 'usage', watchMs = WATCH_MS, systems = ['redis', 'mongo'], ...more }: InventoryOptions = {},
 ): Promise<Inventory> {
-  const request = { ...more, depth, watchMs, signal, marks: (await dataMarks?.()) ?? [] };
+  const [marks = [], watch = null] = await Promise.all([
+    dataMarks?.(),
+    depth === 'applications' ? null : lastWatch?.(),
+  ]);
+  const request = { ...more, depth, watchMs, signal, marks, watch };
   const read = await Promise.all([
     redis &&
       systems.includes('redis') &&
@@ -36,6 +40,7 @@ export async function readInventory(
   const parts = read.filter((part) => part !== null && part !== false);
   return {
     atMs: clock.now(),
+    ...(more.withRecords && watch && { watchedMs: watch.atMs }),
     applications: parts.flatMap(({ applications }) => applications),
     holds: parts.flatMap(({ holds }) => holds),
     groups: parts.flatMap(({ groups }) => groups),

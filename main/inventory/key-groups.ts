@@ -1,16 +1,19 @@
 // Which Redis keys belong together, and what they are for. It reads nothing, so it also serves for the keys of a backup.
 
-import type { DataGroup, DataMark, PurposeEvidence } from '../../shared/model/apps/inventory.ts';
+import type { DataGroup, DataMark, KeyHabit, PurposeEvidence } from '../../shared/model/apps/inventory.ts';
 import { keyFamilyPattern } from '../servers/redis/keys/key-family.ts';
 import { compileKeyPattern, exactKeyPattern } from '../servers/redis/keys/key-pattern.ts';
+import { purposeOfFamily, type ValueReading } from './key-purposes.ts';
 import { REDIS_QUEUE_LIBRARIES } from './libraries.ts';
-import { jobDataWord, purposeByName, queuePartWord, waitingWord } from './names.ts';
+import { jobDataWord, queuePartWord, waitingWord } from './names.ts';
 
 export interface SampledKey {
   readonly name: Buffer;
   /** As TYPE says it. */
   readonly type: string;
   readonly hasTtl?: boolean;
+  /** Of the few keys whose value was read. */
+  readonly value?: ValueReading | undefined;
   /** How many keys it stands for. It is 0 for a key that a client asked for, and that may not exist. */
   readonly weight: number;
   /** A client was seen to take entries out of it, or it has a consumer group. */
@@ -38,6 +41,7 @@ export function groupKeys(
   database: number,
   keys: readonly SampledKey[],
   marks: readonly DataMark[],
+  habits: readonly KeyHabit[] = [],
 ): readonly KeyGroup[] {
   const place = { system: 'redis', database, items: 0, usedBy: [] } as const;
   const marked = marks
@@ -55,28 +59,34 @@ export function groupKeys(
   const groups = [...wide, ...queues.map((queue): KeyGroup => ({ ...place, ...queue, purpose: 'queue' }))];
 
   const groupOf = keyGroupFinder(groups);
-  const counts = new Map<KeyGroup, readonly [items: number, withTtl: number]>();
+  const keysOf = new Map<KeyGroup, SampledKey[]>();
   const families = new Map(ofFamily);
-  /** A cache is a family of values. A list, or a key that stands alone, may be a queue that somebody named "cache_warm". */
-  const unlikeCaches = new Set<KeyGroup>();
-  for (const { name, type, weight, hasTtl } of keys) {
-    let group = groupOf(database, name);
+  for (const key of keys) {
+    let group = groupOf(database, key.name);
     if (group === undefined) {
-      const pattern = keyFamilyPattern(name);
-      if (!families.has(pattern) && families.size < MAX_FAMILIES && weight > 0)
-        families.set(pattern, { ...place, members: [pattern], ...purposeByName(pattern) });
+      const pattern = keyFamilyPattern(key.name);
+      if (!families.has(pattern) && families.size < MAX_FAMILIES && key.weight > 0)
+        families.set(pattern, { ...place, members: [pattern], purpose: 'unknown', evidence: [] });
       group = families.get(pattern);
-      if (group && (holdsEntries(type) || !pattern.includes('*'))) unlikeCaches.add(group);
     }
-    const [items, withTtl] = (group && counts.get(group)) ?? [0, 0];
-    if (group) counts.set(group, [items + weight, withTtl + (hasTtl ? weight : 0)]);
+    if (group) (keysOf.get(group) ?? keysOf.set(group, []).get(group)!).push(key);
   }
   const narrowestFirst = [...families].toSorted(([a], [b]) => b.length - a.length).map(([, group]) => group);
   return [...groups, ...narrowestFirst].map((group) => {
-    const [items, withTtl] = counts.get(group) ?? [0, 0];
-    const isOnlyNamed = group.purpose === 'cache' && group.evidence.every(({ kind }) => kind === 'name');
-    const doubted = isOnlyNamed && unlikeCaches.has(group) && ({ purpose: 'unknown', evidence: [] } as const);
-    return { ...group, ...doubted, items: Math.round(items), itemsWithTtl: Math.round(withTtl) };
+    const [own, pattern] = [keysOf.get(group) ?? [], group.members[0]!];
+    const count = (some: readonly SampledKey[]): number => Math.round(some.reduce((sum, key) => sum + key.weight, 0));
+    const judged =
+      group.evidence.length === 0 &&
+      purposeOfFamily({
+        pattern,
+        isOfValues: pattern.includes('*') && !own.some(({ type }) => holdsEntries(type)),
+        hasLastingKeys: own.some(({ hasTtl, weight }) => weight > 0 && !hasTtl),
+        values: own.flatMap(({ value }) => value ?? []),
+        habits: habits
+          .filter((each) => each.database === database && each.pattern === pattern)
+          .map(({ habit }) => habit),
+      });
+    return { ...group, ...judged, items: count(own), itemsWithTtl: count(own.filter(({ hasTtl }) => hasTtl)) };
   });
 }
 

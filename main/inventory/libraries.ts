@@ -56,3 +56,15 @@ export function readableClientName(name: string): string {
 export const MONGO_QUEUE_LIBRARIES: readonly { readonly name: string; readonly fields: readonly string[] }[] = [
   { name: 'Agenda', fields: ['nextRunAt', 'lastModifiedBy'] },
 ];
+
+/** As connect-mongo stores a session. */
+export const MONGO_SESSION_FIELDS: readonly string[] = ['session', 'expires'];
+
+/** By a name that each writes into its sessions, in whatever format it stores them. */
+export const SESSION_LIBRARIES: readonly { readonly name: string; readonly sign: RegExp }[] = [
+  { name: 'express-session', sign: /originalMaxAge/ },
+  { name: 'Django', sign: /_auth_user_id/ },
+  { name: 'Rails', sign: /warden\.user\./ },
+  { name: 'Laravel', sign: /login_web_/ },
+  { name: 'Spring Session', sign: /sessionAttr:|maxInactiveInterval/ },
+];

@@ -1,8 +1,8 @@
-// The inventory of a replica set: its clients, its collections, and which of the former may use which of the latter.
+// The inventory of a replica set: its clients, its collections, and which of the former use which of the latter.
 
 import type { Collection, Document, MongoClient } from 'mongodb';
 import { formatAddress } from '../../shared/address.ts';
-import type { DataGroup } from '../../shared/model/apps/inventory.ts';
+import type { DataGroup, ObservedUse } from '../../shared/model/apps/inventory.ts';
 import type { MongoMember } from '../../shared/model/mongo.ts';
 import { queryEachServer } from '../kit/few-at-a-time.ts';
 import { listCollections, listUserDatabases } from '../servers/mongo/collections/list-collections.ts';
@@ -11,8 +11,10 @@ import type { MongoAccess } from '../servers/mongo/mongo-access.ts';
 import { mapSideBySide } from '../servers/mongo/wire/distance.ts';
 import { applicationId, joinApplications, joinHolds, joinUses, type ConnectionUse } from './applications.ts';
 import { groupCollections, type SampledCollection } from './collection-groups.ts';
-import { MONGO_READ_OPTIONS, readMemberClients, type MemberClients, type MongoConnection } from './mongo-clients.ts';
+import { MONGO_READ_OPTIONS, readMemberClients, type MemberClients } from './mongo-clients.ts';
 import { Gaps, type InventoryRequest, type SystemInventory } from './reading.ts';
+import { readOperationRates, readRecordedUses } from './usage/mongo-records.ts';
+import { OBSERVED_WITHIN_MS, withObservedUses } from './usage/observed.ts';
 
 /** Further collections are judged by their name and indexes alone. */
 const LONGEST_SAMPLING_MS = 4000;
@@ -32,7 +34,7 @@ export async function readFieldNames(collection: Collection): Promise<readonly s
 
 export async function readMongoInventory(
   mongo: MongoAccess,
-  { depth, marks, signal }: InventoryRequest,
+  { depth, marks, signal, watchMs, watch, withRecords }: InventoryRequest,
 ): Promise<SystemInventory> {
   const gaps = new Gaps('mongo', isRefused);
   const members = Object.values((await mongo.read({ allowsSplit: true })).members).filter(({ arbiter }) => !arbiter);
@@ -46,29 +48,40 @@ export async function readMongoInventory(
   };
   if (depth === 'applications') return { ...clients, groups: [], isWhole: true, ...gaps.found };
 
-  const { collections, isWhole, reaches } = await withMongoErrors(formatAddress(members[0]!), async () => ({
+  const readRecords = ({ key }: MongoMember): Promise<readonly ObservedUse[]> =>
+    withMongoErrors(key, () =>
+      readRecordedUses(mongo.member(key), clients.applications, Date.now() - OBSERVED_WITHIN_MS, gaps),
+    );
+  // Both readings of `top` must come from one member.
+  const primary =
+    withRecords &&
+    depth === 'usage' &&
+    members.find(({ state, presence }) => presence === 'live' && /^(?:PRIMARY|STANDALONE)$/.test(state));
+  const { collections, isWhole, rates } = await withMongoErrors(formatAddress(members[0]!), async () => ({
+    // First, because `top` would count the reads of the sample too.
+    rates: primary ? await readOperationRates(mongo.member(primary.key), watchMs, signal) : null,
     ...(await sampleCollections(mongo.client(), gaps, signal)),
-    reaches: await readReach(mongo.client(), connections, gaps),
   }));
   const seen = read.flatMap((each) => each.seen);
   const groups = groupCollections(collections, marks).map((group): DataGroup => {
-    const use = (connection: MongoConnection, isSeen: boolean): ConnectionUse => ({
-      application: applicationId('mongo', connection),
-      connection: `${connection.server} ${connection.address}`,
-      as: 'client',
-      isSeen,
-    });
-    const working = seen.filter(({ namespace }) => group.members.includes(namespace));
-    const allowed = [...reaches].filter(([, reach]) => group.members.some(reach));
-    return {
-      ...group,
-      usedBy: joinUses([
-        ...working.map(({ connection }) => use(connection, true)),
-        ...allowed.map(([connection]) => use(connection, false)),
-      ]),
-    };
+    const uses = seen
+      .filter(({ namespace }) => group.members.includes(namespace))
+      .map(({ connection }): ConnectionUse => ({
+        application: applicationId('mongo', connection),
+        connection: `${connection.server} ${connection.address}`,
+        as: 'client',
+        isSeen: true,
+      }));
+    const operationsPerSecond = group.members.reduce((sum, member) => sum + (rates?.get(member) ?? 0), 0);
+    return { ...group, ...(rates && { operationsPerSecond }), usedBy: joinUses(uses) };
   });
-  return { ...clients, groups, isWhole, ...gaps.found };
+  if (!withRecords) return { ...clients, groups, isWhole, ...gaps.found };
+  const answering = members.filter(
+    (member) => !gaps.found.unread.some(({ server }) => server === formatAddress(member)),
+  );
+  const recorded = gaps.answersOf(await queryEachServer(answering, readRecords, { signal })).flat();
+  const watched = watch?.uses.filter(({ application }) => application.system === 'mongo') ?? [];
+  return withObservedUses({ ...clients, groups, isWhole, ...gaps.found }, [...watched, ...recorded]);
 }
 
 async function sampleCollections(
@@ -85,7 +98,11 @@ async function sampleCollections(
   let isWhole = true;
   const collections = await mapSideBySide(client, stored, AT_ONCE, async ({ database, name, type, indexes }) => {
     signal.throwIfAborted();
-    const known = { namespace: `${database}.${name}`, fields: indexes.flatMap(({ key }) => Object.keys(key)) };
+    const known = {
+      namespace: `${database}.${name}`,
+      fields: indexes.flatMap(({ key }) => Object.keys(key)),
+      hasTtl: indexes.some((index) => 'expireAfterSeconds' in index),
+    };
     isWhole &&= performance.now() < endMs;
     // A time series has no index on `_id`, and is no queue.
     if (!isWhole || type === 'timeseries') return { ...known, documents: 0 };
@@ -95,38 +112,4 @@ async function sampleCollections(
     return { ...known, documents, fields: [...new Set([...known.fields, ...sample])] };
   });
   return { collections, isWhole };
-}
-
-/**
- * For one connection of each application, whether it may work on a namespace. Most operations end before anybody can see them, so this is
- * often all that is known. An application may reach everything if its user is unknown, or the set has no access control.
- */
-async function readReach(
-  client: MongoClient,
-  connections: readonly MongoConnection[],
-  gaps: Gaps,
-): Promise<ReadonlyMap<MongoConnection, (namespace: string) => boolean>> {
-  const ofApplications = connections.filter(({ role }) => role === 'application');
-  const one = [...new Map(ofApplications.map((each) => [applicationId('mongo', each), each])).values()];
-  const usersInfo = [...new Set(one.map(({ user }) => user))].filter(Boolean).map((user) => {
-    const dot = user.indexOf('.');
-    return { db: user.slice(0, dot), user: user.slice(dot + 1) };
-  });
-  const asking =
-    usersInfo.length > 0 && client.db('admin').command({ usersInfo, showPrivileges: true }, MONGO_READ_OPTIONS);
-  const users: readonly Document[] =
-    (asking && (await gaps.unlessRefused('usersInfo', 'usage', asking))?.['users']) || [];
-  return new Map(
-    one.map((connection) => {
-      const privileges: readonly Document[] | undefined = users.find(({ _id }) => _id === connection.user)?.[
-        'inheritedPrivileges'
-      ];
-      const allows = (namespace: string, { resource: { db, collection, anyResource }, actions }: Document): boolean =>
-        ['find', 'insert', 'update', 'anyAction'].some((action) => actions.includes(action)) &&
-        (anyResource === true ||
-          ((db === '' || namespace.startsWith(`${db}.`)) &&
-            (collection === '' || namespace.endsWith(`.${collection}`))));
-      return [connection, (namespace) => privileges?.some((privilege) => allows(namespace, privilege)) ?? true];
-    }),
-  );
 }

@@ -53,15 +53,20 @@ const NAMED_PURPOSES = [
   ['cache', vocabulary('cache cached')],
 ] as const;
 
+/** The word "cache" is only evidence, and gives no purpose: more must show that the data can be made again. */
 export function purposeByName(name: string): Pick<DataGroup, 'purpose' | 'evidence'> {
   for (const [purpose, wordIn] of NAMED_PURPOSES) {
     const detail = wordIn(name);
     // `job:cache-warm:7` is a job of the queue that warms a cache.
     if (detail !== undefined && !(purpose === 'cache' && waitingWord(name)))
-      return { purpose, evidence: [{ kind: 'name', detail }] };
+      return { purpose: purpose === 'cache' ? 'unknown' : purpose, evidence: [{ kind: 'name', detail }] };
   }
   return { purpose: 'unknown', evidence: [] };
 }
+
+/** A value with a field of each kind is a session. */
+export const ownerWord = vocabulary('user uid customer account member principal');
+export const credentialWord = vocabulary('token csrf cookie session sid');
 
 /** A worker writes such a field to take a document for itself. */
 export const claimWord = vocabulary('lock locked lease leased claimed reserved worker visible ack heartbeat fetched');

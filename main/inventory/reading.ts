@@ -2,7 +2,7 @@
 
 import { AppError } from '../../shared/errors.ts';
 import type { NodeReadFailure } from '../../shared/contract/redis/insight.ts';
-import type { DataMark, Inventory, InventoryGap } from '../../shared/model/apps/inventory.ts';
+import type { DataMark, Inventory, InventoryGap, UsageWatch } from '../../shared/model/apps/inventory.ts';
 import type { SampledKey } from './key-groups.ts';
 import type { SampledKeys } from './key-sampler.ts';
 
@@ -11,6 +11,9 @@ export interface InventoryRequest {
   readonly depth: 'applications' | 'data' | 'usage';
   readonly marks: readonly DataMark[];
   readonly watchMs: number;
+  readonly watch: UsageWatch | null;
+  /** Adds the uses that the slow logs, the profiler and `watch` have recorded. They may be over, so no plan asks for them. */
+  readonly withRecords?: boolean | undefined;
   readonly signal: AbortSignal;
   /** Clients that have been idle for longer are not watched. */
   readonly pollMs?: number | undefined;

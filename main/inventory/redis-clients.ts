@@ -3,6 +3,7 @@
 import { formatAddress } from '../../shared/address.ts';
 import type { Hold } from '../../shared/model/apps/inventory.ts';
 import type { RedisNode } from '../../shared/model/redis.ts';
+import { isRedisError } from '../servers/redis/errors.ts';
 import { keyFamilyPattern } from '../servers/redis/keys/key-family.ts';
 import { printableBytes } from '../servers/redis/keys/key-name.ts';
 import { isReplicationLink, parseClientList, type ListedClient } from '../servers/redis/traffic/client-list.ts';
@@ -10,7 +11,7 @@ import type { RedisAccess } from '../servers/redis/redis-access.ts';
 import { isMarsadClientName } from '../servers/redis/wire/work-mark.ts';
 import { applicationId, type ClientConnection } from './applications.ts';
 import { readableClientName } from './libraries.ts';
-import type { Gaps } from './reading.ts';
+import { Gaps } from './reading.ts';
 
 export interface RedisConnection extends ClientConnection {
   readonly address: string;
@@ -24,6 +25,8 @@ export interface RedisConnection extends ClientConnection {
 /** Commands that take an entry out of a list, a sorted set or a stream. */
 export const CONSUMING_COMMAND = /^(?:b?[lr]pop|b?rpoplpush|b?lmove|b?[lz]mpop|b?zpopm(?:in|ax)|xreadgroup)$/;
 const SENTINEL_CHANNEL = '__sentinel__:hello';
+
+export const redisGaps = (): Gaps => new Gaps('redis', (error) => isRedisError(error, 'NOPERM', 'withheld'));
 
 export async function readRedisConnections(
   redis: RedisAccess,

@@ -1,14 +1,16 @@
 // A sample of the keys of one Redis node, and of the commands that applications send to it. It keeps names, and never a value.
 
-import { exists as isKnownCommand, getKeyIndexes } from '@ioredis/commands';
 import type { Clock } from '../../shared/clock.ts';
-import type { Hold } from '../../shared/model/apps/inventory.ts';
+import type { Hold, KeyHabit } from '../../shared/model/apps/inventory.ts';
 import type { RedisNode } from '../../shared/model/redis.ts';
+import { keyFamilyPattern } from '../servers/redis/keys/key-family.ts';
 import { hasPerSlotHashTables, scanNodeKeys } from '../servers/redis/keys/scan-node.ts';
 import type { RedisAccess } from '../servers/redis/redis-access.ts';
 import type { SampledKey } from './key-groups.ts';
+import { readValue, type ValueReading } from './key-purposes.ts';
 import type { Gaps } from './reading.ts';
 import type { RedisConnection } from './redis-clients.ts';
+import { keysOfCommand, type KeyCommand } from './usage/key-traffic.ts';
 
 export interface NodeSampling {
   readonly redis: RedisAccess;
@@ -23,6 +25,7 @@ export interface NodeSampling {
 const MAX_KEYS = 30_000;
 const LONGEST_SCAN_MS = 3000;
 const MAX_STREAMS = 200;
+const VALUES = { ofFamily: 3, inAll: 300, bytes: 2048, fields: 40 } as const;
 const MAX_TRAFFIC_BYTES = 4 * 2 ** 20;
 
 export interface KeySample {
@@ -32,7 +35,12 @@ export interface KeySample {
   readonly isWhole: boolean;
 }
 
-export async function sampleKeys(sampling: NodeSampling, database: number, isCluster: boolean): Promise<KeySample> {
+export async function sampleKeys(
+  sampling: NodeSampling,
+  database: number,
+  isCluster: boolean,
+  habits: readonly KeyHabit[],
+): Promise<KeySample> {
   const { node, clock, signal, gaps, share } = sampling;
   const redis = sampling.redis.inDatabase(database);
   const endMs = performance.now() + LONGEST_SCAN_MS;
@@ -67,11 +75,18 @@ export async function sampleKeys(sampling: NodeSampling, database: number, isClu
   // Any other error is that of a stream that was deleted or moved after the scan.
   if (failure) await gaps.unlessRefused('XINFO GROUPS', 'holds', Promise.reject(failure)).catch(() => null);
   const groupCounts = new Map(streams.map((key, at) => [key, Array.isArray(replies[at]) ? replies[at].length : 0]));
+  const refilled = habits.filter((each) => each.database === database && each.habit === 'refilled');
+  const values = await readValues({ ...sampling, redis }, found, new Set(refilled.map(({ pattern }) => pattern)));
   const weight = isWhole ? 1 : Math.max(1, total / found.length);
   return {
     database,
     isWhole,
-    keys: found.map((key) => ({ ...key, weight, consumedBy: groupCounts.get(key) ? 'consumer-group' : undefined })),
+    keys: found.map((key) => ({
+      ...key,
+      weight,
+      value: values.get(key),
+      consumedBy: groupCounts.get(key) ? 'consumer-group' : undefined,
+    })),
     holds: [...groupCounts]
       .filter(([, count]) => count > 0)
       .map(([{ name }, count]) => ({
@@ -84,11 +99,37 @@ export async function sampleKeys(sampling: NodeSampling, database: number, isClu
   };
 }
 
-export interface KeyAccess {
+/**
+ * A read counts as a use of the key, which would hide that nobody uses it. So it reads only keys that expire anyway, or that applications
+ * were seen to refill. A value that is refused or gone is no evidence.
+ */
+async function readValues<Key extends Omit<SampledKey, 'weight'>>(
+  { redis, node, signal }: NodeSampling,
+  keys: readonly Key[],
+  refilled: ReadonlySet<string>,
+): Promise<ReadonlyMap<Key, ValueReading>> {
+  const values = keys.filter(
+    ({ type, hasTtl }) => (type === 'string' || type === 'hash') && (hasTtl || refilled.size > 0),
+  );
+  const chosen = [...Map.groupBy(values, ({ name }) => keyFamilyPattern(name))]
+    .toSorted(([, a], [, b]) => b.length - a.length)
+    .flatMap(([pattern, own]) => own.filter(({ hasTtl }) => hasTtl || refilled.has(pattern)).slice(0, VALUES.ofFamily))
+    .slice(0, VALUES.inAll);
+  const commands = chosen.map(({ name, type }) =>
+    type === 'hash' ? ['HRANDFIELD', name, String(VALUES.fields)] : ['GETRANGE', name, '0', String(VALUES.bytes - 1)],
+  );
+  const replies = await redis.pipeline(node.id, commands, { signal });
+  return new Map(
+    chosen.flatMap((key, index): [Key, ValueReading][] => {
+      const reply = replies[index];
+      const value = Array.isArray(reply) ? reply.map(String) : reply instanceof Error ? '' : String(reply ?? '');
+      return value.length === 0 ? [] : [[key, readValue(value)]];
+    }),
+  );
+}
+
+export interface KeyAccess extends KeyCommand {
   readonly connection: RedisConnection;
-  readonly database: number;
-  readonly command: string;
-  readonly key: Buffer;
 }
 
 /** Redis does not tell which key a blocked client waits for, nor who uses which key. MONITOR is the only way to see it. */
@@ -105,9 +146,8 @@ export async function sampleTraffic(
     maxBytes: MAX_TRAFFIC_BYTES * share,
     onCommand({ client, database, name, args }) {
       const connection = byAddress.get(client);
-      if (connection?.role !== 'application' || !isKnownCommand(name)) return;
-      for (const index of getKeyIndexes(name, args.map(String)))
-        if (args[index]) accesses.push({ connection, database, command: name, key: args[index] });
+      if (connection?.role !== 'application') return;
+      for (const key of keysOfCommand(name, args)) accesses.push({ connection, database, command: name, key });
     },
   });
   await gaps.unlessRefused('MONITOR', 'usage', watching);

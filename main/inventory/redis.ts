@@ -4,19 +4,19 @@ import type { Clock } from '../../shared/clock.ts';
 import type { DataGroup } from '../../shared/model/apps/inventory.ts';
 import { isDataBearingPrimary, type RedisNode } from '../../shared/model/redis.ts';
 import { queryEachServer } from '../kit/few-at-a-time.ts';
-import { isRedisError } from '../servers/redis/errors.ts';
 import { databasesInUse } from '../servers/redis/keys/databases.ts';
 import type { RedisAccess } from '../servers/redis/redis-access.ts';
 import { applicationId, joinApplications, joinHolds, joinUses, type ConnectionUse } from './applications.ts';
 import { groupKeys, keyGroupFinder, type KeyGroup, type SampledKey } from './key-groups.ts';
-import { Gaps, type InventoryRequest, type SystemInventory } from './reading.ts';
-import { CONSUMING_COMMAND, readRedisConnections, type RedisConnection } from './redis-clients.ts';
+import type { InventoryRequest, SystemInventory } from './reading.ts';
+import { CONSUMING_COMMAND, readRedisConnections, redisGaps, type RedisConnection } from './redis-clients.ts';
 import { sampleKeys, sampleTraffic, type KeyAccess } from './redis-keys.ts';
+import { habitsIn, takesEntries } from './usage/key-traffic.ts';
+import { OBSERVED_WITHIN_MS, withObservedUses } from './usage/observed.ts';
+import { SLOW_LOG_COMMAND, usesInSlowLog } from './usage/redis-records.ts';
 
 /** MONITOR slows a server down, so it is started only for an application that waits, or has sent something within this time. */
 const ACTIVE_MS = 30_000;
-/** Some queues poll a sorted set for entries that are due, and take them with another command. */
-const POLLING_COMMAND = /^(?:zrangebyscore|xread)$/;
 const SLOWEST_NODE_MS = 15_000;
 
 /** `only`: the one database that the connection is limited to. */
@@ -24,16 +24,27 @@ export async function readRedisInventory(
   redis: RedisAccess,
   clock: Clock,
   only: number | undefined,
-  { depth, marks, watchMs, signal, pollMs = ACTIVE_MS, otherKeys = new Map(), onKeys }: InventoryRequest,
+  {
+    depth,
+    marks,
+    watchMs,
+    signal,
+    pollMs = ACTIVE_MS,
+    otherKeys = new Map(),
+    onKeys,
+    watch,
+    withRecords,
+  }: InventoryRequest,
 ): Promise<SystemInventory> {
-  const gaps = new Gaps('redis', (error) => isRedisError(error, 'NOPERM', 'withheld'));
+  const gaps = redisGaps();
   const { nodes: byId, summary } = await redis.read({ signal, mayShare: true, allowsSplit: true });
   const nodes = Object.values(byId);
   const share = 1 / Math.max(1, nodes.filter(isDataBearingPrimary).length);
 
   async function readNode(node: RedisNode) {
     const clients = await readRedisConnections(redis, node, gaps, signal);
-    if (depth === 'applications' || !isDataBearingPrimary(node)) return { ...clients, accesses: [], samples: [] };
+    if (depth === 'applications' || !isDataBearingPrimary(node))
+      return { ...clients, accesses: [], samples: [], habits: [], slowLog: null };
     const sampling = { redis, node, clock, signal, gaps, share };
     // A client that has been idle for a while polls within the rest of that time, or does not poll.
     const dueMs = clients.connections
@@ -50,16 +61,22 @@ export async function readRedisInventory(
         : [];
     const databases = only === undefined ? await databasesInUse(redis, [node], { signal }) : [{ database: only }];
     const ofDatabase = { ...sampling, share: share / Math.max(1, databases.length) };
+    const habits = [...habitsIn(accesses), ...(watch?.habits ?? [])];
     const samples = await Promise.all(
-      databases.map(({ database }) => sampleKeys(ofDatabase, database, summary.mode === 'cluster')),
+      databases.map(({ database }) => sampleKeys(ofDatabase, database, summary.mode === 'cluster', habits)),
     );
-    return { ...clients, accesses, samples };
+    // MONITOR shows far more, so a refusal of the slow log is no gap.
+    const slowLog = withRecords
+      ? await redisGaps().unlessRefused('SLOWLOG', 'usage', redis.commandBuffer(node.id, SLOW_LOG_COMMAND, { signal }))
+      : null;
+    return { ...clients, accesses, samples, habits, slowLog };
   }
 
   const read = gaps.answersOf(await queryEachServer(nodes, readNode, { signal, timeoutMs: SLOWEST_NODE_MS + watchMs }));
   const connections = read.flatMap((each) => each.connections);
   const accesses = read.flatMap((each) => each.accesses).filter(({ database }) => (only ?? database) === database);
   const samples = read.flatMap((each) => each.samples);
+  const habits = read.flatMap((each) => each.habits);
   const databases = new Set(
     [...samples, ...accesses, ...marks.filter(({ system }) => system === 'redis')].map(({ database }) => database),
   );
@@ -73,15 +90,27 @@ export async function readRedisInventory(
         ...(otherKeys.get(database) ?? []),
       ];
       onKeys?.(database, keys);
-      return groupKeys(database, keys, marks);
+      return groupKeys(database, keys, marks, habits);
     });
-  return {
-    applications: joinApplications('redis', connections),
+  const applications = joinApplications('redis', connections);
+  const live: SystemInventory = {
+    applications,
     holds: joinHolds([...read, ...samples].flatMap(({ holds }) => holds)),
     groups: withUses(groups, connections, accesses),
     isWhole: gaps.found.unread.length === 0 && samples.every(({ isWhole }) => isWhole),
     ...gaps.found,
   };
+  if (!withRecords) return live;
+  const logged = read.flatMap(({ slowLog: reply, connections: own, samples: ofNode }) => {
+    const log = {
+      reply,
+      connections: own,
+      databases: only === undefined ? ofNode.map(({ database }) => database) : [],
+    };
+    return usesInSlowLog(log, applications, clock.now() - OBSERVED_WITHIN_MS);
+  });
+  const watched = watch?.uses.filter(({ application }) => application.system === 'redis') ?? [];
+  return withObservedUses(live, [...watched, ...logged]);
 }
 
 /** An empty queue is no key, so only its consumer shows it. */
@@ -107,7 +136,7 @@ function withUses(
 
   for (const { connection, database, command, key } of accesses) {
     const group = groupOf(database, key);
-    const consumes = group?.purpose === 'queue' && (CONSUMING_COMMAND.test(command) || POLLING_COMMAND.test(command));
+    const consumes = group?.purpose === 'queue' && takesEntries(command);
     if (group) add(group, connection, consumes ? 'consumer' : 'client', true);
   }
   for (const connection of connections.filter(({ role }) => role === 'application')) {

@@ -56,6 +56,7 @@ import { mongoFailoverRunbook } from './mongo/failover/failover.ts';
 import { mongoKillOperationRunbook } from './mongo/kill-operation/kill-operation.ts';
 import { mongoMeasureWritesRunbook } from './mongo/measure-writes/measure-writes.ts';
 import { mongoCommandRunbook } from './mongo/command/command.ts';
+import { applicationsWatchRunbook } from './applications/watch/watch.ts';
 import { mongoProfilerRunbook } from './mongo/profiler/profiler.ts';
 import { mongoReindexRunbook } from './mongo/reindex/reindex.ts';
 import { mongoRotatePasswordRunbook } from './mongo/rotate-password/rotate-password.ts';
@@ -192,5 +193,6 @@ export const coreRunbooks: readonly Runbook[] = [
   mongoKillOperationRunbook,
   mongoUnblockRunbook,
   mongoProfilerRunbook,
+  applicationsWatchRunbook,
   mongoCommandRunbook,
 ];

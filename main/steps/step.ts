@@ -27,7 +27,7 @@ import type { DeclaredSideEffect } from './intents.ts';
 import type { ReportedProgress } from './progress.ts';
 import type { StepJournal } from '../../shared/model/runs/journal-key.ts';
 import type { DeclaredNeeds } from './needs.ts';
-import type { DataMark } from '../../shared/model/apps/inventory.ts';
+import type { DataMark, UsageWatch } from '../../shared/model/apps/inventory.ts';
 
 /** The servers of one connection. `redis` and `mongo` are null when the profile has no such servers. */
 export interface ServerContext {
@@ -38,6 +38,8 @@ export interface ServerContext {
   readonly signal: AbortSignal;
   /** What people have said about this connection's data. Absent in an engine without settings. */
   readonly dataMarks?: () => Promise<readonly DataMark[]>;
+  /** What the last watch of the applications has seen, if it is recent. Absent likewise. */
+  readonly lastWatch?: () => Promise<UsageWatch | null>;
 }
 
 /** What a step gets from its run, in addition to the context of planning. */

@@ -43,6 +43,7 @@ export function registerApplications(program: Command): void {
     help: t('help.applications.more'),
     json: {
       atMs: '',
+      watchedMs: t('json.watchedMs'),
       applications: [
         jsonOutputFields('id', 'system', 'role', 'name', 'driver', 'user', 'hosts', 'clients', 'connections'),
       ],
@@ -50,6 +51,7 @@ export function registerApplications(program: Command): void {
       groups: [
         {
           ...jsonOutputFields('system', 'database', 'members', 'purpose', 'items'),
+          operationsPerSecond: t('json.operationsPerSecond'),
           evidence: [jsonOutputFields('kind', 'detail')],
           usedBy: [{ ...jsonOutputFields('application', 'as', 'connections'), isSeen: t('json.isSeen') }],
         },
@@ -85,7 +87,7 @@ export function registerApplications(program: Command): void {
           ]),
         ];
       }),
-      ...(inventory.groups.length > 0 ? [t('correct')] : []),
+      ...(inventory.groups.length > 0 ? [t('watch'), t('correct')] : []),
     ],
   })
     .option('--no-monitor', t('help.applications.no-monitor'))

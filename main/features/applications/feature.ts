@@ -12,6 +12,7 @@ export const feature: Feature<typeof applicationsContract, Services<'fleet' | 'd
       await fleet.connect(profileId, {});
       return readInventory(await contextOf(profileId, signal), {
         depth: isWatched ? 'usage' : 'data',
+        withRecords: true,
         ...(systems && { systems }),
       });
     },

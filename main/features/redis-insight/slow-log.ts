@@ -3,8 +3,9 @@
 import type { MultiServerList, SlowCommand } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { printableBytes } from '../../servers/redis/keys/key-name.ts';
-import { queryEachRedisNode, type NodeReply } from './each-node.ts';
+import { queryEachRedisNode } from './each-node.ts';
 import { buildRankedList } from '../server-lists.ts';
+import { parseSlowLog } from '../../servers/redis/traffic/slow-log.ts';
 import { isMarsadClientName } from '../../servers/redis/wire/work-mark.ts';
 
 const MAX_PER_NODE = 500;
@@ -20,16 +21,14 @@ export async function readSlowLog(
 ): Promise<MultiServerList<SlowCommand>> {
   const asked = await queryEachRedisNode(session, [['SLOWLOG', 'GET', String(MAX_PER_NODE)]], signal);
   const rows = asked.answered.flatMap(({ node, server, replies: [log] }) =>
-    entriesOf(log).map((entry): SlowCommand => {
-      const [id, at, micros, command, client, clientName] = entry;
-      const sent = { command: wordsOf(command), clientName: textOf(clientName) };
+    parseSlowLog(log).map(({ id, words, client, clientName, ...times }): SlowCommand => {
+      const sent = { command: wordsOf(words), clientName: textOf(clientName) };
       return {
-        id: `${node.id} ${String(id)}`,
+        id: `${node.id} ${id}`,
         server,
-        atMs: Number(at) * 1000,
-        tookMs: Number(micros) / 1000,
+        ...times,
         ...sent,
-        firstArgument: Array.isArray(command) ? textOf(command[1]).replace(CUT_OFF, '') : '',
+        firstArgument: textOf(words[1]).replace(CUT_OFF, ''),
         client: textOf(client),
         isOfTools: isOfTools(sent),
       };
@@ -41,15 +40,11 @@ export async function readSlowLog(
 const isOfTools = ({ clientName, command }: Pick<SlowCommand, 'clientName' | 'command'>): boolean =>
   isMarsadClientName(clientName) || /^(?:P?SYNC|REPLCONF)\b/i.test(command);
 
-function entriesOf(log: NodeReply | undefined): readonly (readonly NodeReply[])[] {
-  return Array.isArray(log) ? log.filter((entry) => Array.isArray(entry)) : [];
-}
-
-function wordsOf(command: NodeReply | undefined): string {
-  const words = Array.isArray(command) ? command.map(textOf).join(' ') : '';
+function wordsOf(command: readonly Buffer[]): string {
+  const words = command.map(textOf).join(' ');
   return words.length > SHOWN_BYTES ? `${words.slice(0, SHOWN_BYTES)}…` : words;
 }
 
-function textOf(word: NodeReply | undefined): string {
-  return Buffer.isBuffer(word) ? printableBytes(word, SHOWN_BYTES) : '';
+function textOf(word: Buffer | undefined): string {
+  return word ? printableBytes(word, SHOWN_BYTES) : '';
 }

@@ -2,6 +2,7 @@
 
 import type { z } from 'zod';
 import type { AlertRule } from '../../../shared/model/alerting/alert.ts';
+import type { UsageWatch } from '../../../shared/model/apps/inventory.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
@@ -82,6 +83,8 @@ export interface RunbookContext extends JobContext {
   scorecardPoint?(id: string): Promise<{ readonly state: string; readonly evidence: readonly Wording[] } | undefined>;
   /** Stores the profile with its servers as a run has changed them. The run keeps its own connections, and the next one gets new ones. */
   followServers?(change: (profile: Profile) => Profile): Promise<void>;
+  /** Replaces what `lastWatch` returns. */
+  saveWatch?(watch: UsageWatch): Promise<unknown>;
   /** Finds another runbook, for runbooks that call others. Throws `not_found`. */
   runbook(id: string): Runbook;
 }

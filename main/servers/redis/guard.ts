@@ -22,7 +22,20 @@ const READING: ReadonlyMap<string, readonly string[] | null> = new Map([
   ...['PING', 'QUIT', 'READONLY', 'READWRITE', 'ROLE', 'SELECT', 'TIME'].map((name) => [name, null] as const),
   // Their flags say so too, but the key browser and backups must also work where COMMAND is withheld.
   ...[
-    ...['DUMP', 'EXISTS', 'PEXPIRETIME', 'PTTL', 'SCAN', 'TTL', 'TYPE', 'GET', 'GETRANGE', 'STRLEN', 'JSON.GET'],
+    ...[
+      'DUMP',
+      'EXISTS',
+      'PEXPIRETIME',
+      'PTTL',
+      'SCAN',
+      'TTL',
+      'TYPE',
+      'GET',
+      'GETRANGE',
+      'HRANDFIELD',
+      'STRLEN',
+      'JSON.GET',
+    ],
     ...['HEXISTS', 'HGET', 'HGETALL', 'HLEN', 'HSCAN', 'HSTRLEN', 'LINDEX', 'LLEN', 'LRANGE', 'XLEN', 'XRANGE'],
     ...['FT._LIST', 'FT.INFO', 'FT.SYNDUMP', 'TS.INFO'],
     ...['SCARD', 'SISMEMBER', 'SMEMBERS', 'SSCAN', 'ZCARD', 'ZRANGE', 'ZSCAN', 'ZSCORE'],

@@ -2,12 +2,18 @@
 
 import { useState } from 'react';
 import type { DataGroup, InventorySystem } from '../../../shared/model/apps/inventory.ts';
-import { inventoryNotes, inventorySummary, systemInventory } from '../../../shared/views/applications/inventory.ts';
+import {
+  hasUnseenUse,
+  inventoryNotes,
+  inventorySummary,
+  systemInventory,
+} from '../../../shared/views/applications/inventory.ts';
 import { NODE_READ_FAILURE_COLUMNS } from '../../../shared/views/redis/load.ts';
 import { Button } from '../../components/Button.tsx';
 import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { ErrorState, Notice, Skeleton } from '../../components/States.tsx';
+import { showToast } from '../../components/toasts.ts';
 import { updateRouteParams, useRoute } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
@@ -15,24 +21,27 @@ import { useSelectedProfileRow, useShownProfileId } from '../../stores/profile-s
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
+import { ChangeDialog } from '../data/ChangeDialog.tsx';
 import { MongoConnectionList, RedisConnectionList } from './ConnectionLists.tsx';
 import en from './en.json';
 import { PurposeDialog } from './PurposeDialog.tsx';
 import { UsageMap } from './UsageMap.tsx';
 
 const SYSTEMS = { redis: 'Redis', mongo: 'MongoDB' } as const;
+const NO_PARAMETERS = {};
 
 export function ApplicationsScreen() {
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();
-  const profile = useSelectedProfileRow()?.profile;
+  const row = useSelectedProfileRow();
   const { list } = useRoute().parameters;
   const { data, error, isAsking, ask } = useAnswer(profileId, (signal) =>
     call('applications.read', { profileId }, { signal }),
   );
   const [corrected, setCorrected] = useState<DataGroup>();
-  const systems = (Object.keys(SYSTEMS) as InventorySystem[]).filter((system) => profile?.[system] !== undefined);
+  const [isWatching, setIsWatching] = useState(false);
+  const systems = (Object.keys(SYSTEMS) as InventorySystem[]).filter((system) => row?.profile[system] !== undefined);
   return (
     <ScreenBody>
       <ScreenHeader
@@ -43,6 +52,9 @@ export function ApplicationsScreen() {
             <span className="small self-center">{data && <RelativeTime atMs={data.atMs} />}</span>
             <Button isPending={isAsking} onPress={ask}>
               {t('readAgain')}
+            </Button>
+            <Button kind="primary" aria-haspopup="dialog" onPress={() => setIsWatching(true)}>
+              {t('watch')}
             </Button>
           </>
         }
@@ -73,11 +85,27 @@ export function ApplicationsScreen() {
         }
         return (
           <Panel key={system} title={SYSTEMS[system]} aside={toggle}>
+            {own && hasUnseenUse(own) && <p className="small mb-6">{t(`unseen.${system}`)}</p>}
             {own ? <UsageMap inventory={own} onCorrect={setCorrected} /> : !error && <Skeleton lines={4} height={44} />}
           </Panel>
         );
       })}
       {data && <p className="small">{t('legend')}</p>}
+      {isWatching && (
+        <ChangeDialog
+          title={t('watch.title')}
+          runbookId="applications.watch"
+          parameters={NO_PARAMETERS}
+          action={t('watch.start')}
+          hasDraft={false}
+          preview={() => <p>{t(row?.readOnly ? 'watch.refused' : 'watch.does')}</p>}
+          onSuccess={() => showToast({ health: 'healthy', text: t('watch.done') })}
+          onClose={(hasRun) => {
+            setIsWatching(false);
+            if (hasRun) ask();
+          }}
+        />
+      )}
       {data && corrected && (
         <PurposeDialog
           inventory={systemInventory(data, corrected.system)}

@@ -28,6 +28,9 @@ export function DataChangeProgress({ runId, texts, extra, onSuccess, onDone, onB
   const { data: state, error } = useStream('run.watch', { runId });
   const status = state?.run.status ?? 'running';
   const act = state?.steps[state.plan.steps.at(-1)!.id];
+  const going = state?.plan.steps.find(({ id }) => state.steps[id]?.status === 'running' && state.steps[id].progress);
+  const progress = going ? state?.steps[going.id]?.progress : act?.progress;
+  const label = going && going.id !== state?.plan.steps.at(-1)!.id ? sayText(going.title, texts) : t('run.going');
   const finish = useEffectEvent(() => {
     if (onSuccess) onSuccess(state!);
     else showToast({ health: 'healthy', text: act?.reading ? sayText(act.reading, texts) : t('run.done') });
@@ -42,11 +45,11 @@ export function DataChangeProgress({ runId, texts, extra, onSuccess, onDone, onB
     <div className="stack gap-14">
       {!state || isRunActive(status) || status === 'done' ? (
         <>
-          <p role="status">{t('run.going')}</p>
-          {act?.progress ? (
-            <ProgressIndicator progress={act.progress} label={t('run.going')} />
+          <p role="status">{label}</p>
+          {progress ? (
+            <ProgressIndicator progress={progress} label={label} />
           ) : (
-            <ProgressBar share={null} label={t('run.going')} />
+            <ProgressBar share={null} label={label} />
           )}
         </>
       ) : (

@@ -18,6 +18,7 @@ export interface Application {
   readonly hosts: readonly string[];
   /** In MongoDB each client has a pool of its own. In Redis it is the most connections that one server has. */
   readonly clients: number;
+  /** 0 for an application that only a log or a watch has seen. */
   readonly connections: number;
 }
 
@@ -38,7 +39,17 @@ export type DataPurpose = (typeof DATA_PURPOSES)[number];
 
 /** Why a group has its purpose or its members. `detail` is the key, the words, the fields or the library. */
 export interface PurposeEvidence {
-  readonly kind: 'marked' | 'library' | 'consumed' | 'consumer-group' | 'name' | 'fields' | 'file-bucket';
+  readonly kind:
+    | 'marked'
+    | 'library'
+    | 'consumed'
+    | 'consumer-group'
+    | 'name'
+    | 'fields'
+    | 'file-bucket'
+    | 'session-values'
+    | 'expiry'
+    | 'refilled';
   readonly detail: string;
 }
 
@@ -47,7 +58,7 @@ export interface DataUse {
   /** A consumer takes work out of a queue. */
   readonly as: 'consumer' | 'client';
   readonly connections: number;
-  /** False: it waits in that Redis database, or its user may reach that collection, but no command of it was seen there. */
+  /** False: it waits in that Redis database, but no command of it was seen on these keys. Only plans count that. */
   readonly isSeen: boolean;
 }
 
@@ -68,7 +79,31 @@ export interface DataGroup extends DataMark {
   readonly items: number;
   /** Of Redis keys. A volatile policy evicts only these. */
   readonly itemsWithTtl?: number;
+  /** Of collections, as `top` has counted on the primary. */
+  readonly operationsPerSecond?: number;
   readonly usedBy: readonly DataUse[];
+}
+
+/** A use that a log, the profiler or a watch has recorded. */
+export interface ObservedUse extends Pick<DataMark, 'database'> {
+  readonly application: Application;
+  /** A key pattern, or a namespace. */
+  readonly on: string;
+  /** The command is one with which a worker takes a job. */
+  readonly isTaking: boolean;
+}
+
+/** `refilled`: a key was written once after a read, as after a miss. `updated`: it was written again, or its TTL was renewed. */
+export interface KeyHabit extends Pick<DataMark, 'database'> {
+  readonly pattern: string;
+  readonly habit: 'refilled' | 'updated';
+}
+
+/** What a run of `applications.watch` has seen. */
+export interface UsageWatch {
+  readonly atMs: number;
+  readonly uses: readonly ObservedUse[];
+  readonly habits: readonly KeyHabit[];
 }
 
 /** A command that the servers refused or withhold, so that a part of the inventory is missing. */
@@ -80,6 +115,8 @@ export interface InventoryGap {
 
 export interface Inventory {
   readonly atMs: number;
+  /** The end of the watch whose uses are included. */
+  readonly watchedMs?: number;
   readonly applications: readonly Application[];
   readonly holds: readonly Hold[];
   /** Where the patterns of two groups match one key, it belongs to the earlier group. */

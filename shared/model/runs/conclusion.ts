@@ -6,6 +6,7 @@ import { journalKey } from './journal-key.ts';
 /** The screens on which the result of a run can be seen. */
 export type ResultScreen =
   | 'servers'
+  | 'applications'
   | 'backups'
   | 'slots'
   | 'keys'

@@ -6,6 +6,7 @@ import {
   withoutIds,
   type Application,
   type DataGroup,
+  type DataUse,
   type Hold,
   type Inventory,
   type InventorySystem,
@@ -24,28 +25,41 @@ export interface SystemInventory {
   /** Replicas, Sentinels and Marsad. */
   readonly others: readonly Application[];
   readonly holds: readonly Hold[];
-  /** Queues first, then the other known purposes. Within each, what is seen in use comes before what is large. */
+  /** Queues and what is in use come first. Among those the known purposes lead, and then the busiest and the largest. */
   readonly groups: readonly DataGroup[];
 }
 
 const ORDER = ['queue', 'sessions', 'locks', 'cache', 'unknown'] as const;
 
+/** A use that is only possible is for plans, which must be careful. No screen shows it. */
+export const seenUses = ({ usedBy }: DataGroup): readonly DataUse[] => usedBy.filter(({ isSeen }) => isSeen);
+
+export const isInUse = (group: DataGroup): boolean =>
+  group.purpose === 'queue' || seenUses(group).length > 0 || Boolean(group.operationsPerSecond);
+
 export function systemInventory({ applications, holds, groups }: Inventory, system: InventorySystem): SystemInventory {
   const isOwn = (each: { readonly system: InventorySystem }): boolean => each.system === system;
-  const rank = ({ purpose, usedBy }: DataGroup): number =>
-    2 * ORDER.indexOf(purpose) + Number(!usedBy.some(({ isSeen }) => isSeen));
+  const rank = (group: DataGroup): number => ORDER.indexOf(group.purpose) + (isInUse(group) ? 0 : ORDER.length);
+  const pace = ({ operationsPerSecond = 0 }: DataGroup): number => operationsPerSecond;
   return {
     system,
     applications: applications.filter((each) => isOwn(each) && each.role === 'application'),
     others: applications.filter((each) => isOwn(each) && each.role !== 'application'),
     holds: holds.filter(isOwn),
-    groups: groups.filter(isOwn).sort((a, b) => rank(a) - rank(b) || b.items - a.items),
+    groups: groups.filter(isOwn).sort((a, b) => rank(a) - rank(b) || pace(b) - pace(a) || b.items - a.items),
   };
+}
+
+/** An application is connected, and has no line. */
+export function hasUnseenUse({ applications, groups }: SystemInventory): boolean {
+  const seen = new Set(groups.flatMap(seenUses).map(({ application }) => application));
+  return groups.length > 0 && applications.some(({ id }) => !seen.has(id));
 }
 
 export function inventorySummary({ applications, groups, gaps, unread }: Inventory): readonly Text[] {
   // One application that uses both systems under one name counts once.
-  const count = new Set(applications.filter(({ role }) => role === 'application').map(applicationLabel)).size;
+  const connected = applications.filter(({ role, connections }) => role === 'application' && connections > 0);
+  const count = new Set(connected.map(applicationLabel)).size;
   const isBlind = unread.length > 0 || gaps.some(({ part }) => part === 'applications');
   const queues = groups.filter(({ purpose }) => purpose === 'queue').length;
   return [
@@ -106,15 +120,26 @@ export function groupSizeText({ system, items }: DataGroup): Text {
   return countWithNounText(system === 'redis' ? 'keys' : 'documents', items);
 }
 
-export function evidenceTexts({ evidence }: DataGroup): readonly Text[] {
-  return evidence.map(({ kind, detail }) => viewText(`inventory.evidence.${kind}`, { detail }));
+export function groupPaceTexts({ operationsPerSecond: count }: DataGroup): readonly Text[] {
+  return count ? [viewText('inventory.pace', { count })] : [];
 }
 
-export function usesOf({ applications }: SystemInventory, { usedBy }: DataGroup): readonly Text[] {
-  return usedBy.flatMap(({ application, as, isSeen, connections }) => {
+/** Null for ordinary data, which needs no label. */
+export function purposeText({ purpose }: DataGroup): Text | null {
+  return purpose === 'unknown' ? null : viewText(`inventory.purpose.${purpose}`);
+}
+
+export function evidenceTexts({ evidence, purpose }: DataGroup): readonly Text[] {
+  return evidence.map(({ kind, detail }) =>
+    viewText(`inventory.evidence.${kind === 'name' && purpose === 'unknown' ? 'name-only' : kind}`, { detail }),
+  );
+}
+
+export function usesOf({ applications }: SystemInventory, group: DataGroup): readonly Text[] {
+  return seenUses(group).flatMap(({ application, as, connections }) => {
     const user = applications.find(({ id }) => id === application);
     const values = { name: user ? applicationLabel(user) : '', count: connections };
-    return user ? [viewText(`inventory.use.${isSeen ? as : 'possible'}`, values)] : [];
+    return user ? [viewText(`inventory.use.${as}`, values)] : [];
   });
 }
 
@@ -147,9 +172,12 @@ export function applicationColumns(inventory: SystemInventory): readonly NamedCo
 export function dataGroupColumns(inventory: SystemInventory): readonly NamedColumn<DataGroup>[] {
   return [
     { id: 'members', title: `inventory.members.${inventory.system}`, value: groupLabel },
-    { id: 'purpose', title: 'inventory.purpose', value: ({ purpose }) => viewText(`inventory.purpose.${purpose}`) },
+    { id: 'purpose', title: 'inventory.purpose', value: purposeText },
     { id: 'items', title: 'inventory.size', value: groupSizeText },
-    { id: 'usedBy', title: 'inventory.usedBy', value: (group) => orNothing(usesOf(inventory, group).slice(0, 3)) },
+    ...(inventory.groups.some(({ operationsPerSecond }) => operationsPerSecond !== undefined)
+      ? [{ id: 'operationsPerSecond', title: 'inventory.operations', as: 'number' } as const]
+      : []),
+    { id: 'usedBy', title: 'inventory.usedBy', value: (group) => orNothing(usesOf(inventory, group).slice(0, 4)) },
     { id: 'evidence', title: 'inventory.why', value: (group) => orNothing(evidenceTexts(group).slice(0, 1)) },
   ];
 }

@@ -44,7 +44,7 @@ test('the map shows who uses which data, and the connection remembers a correcti
       await expect(page.getByRole('button', { name: /bull:mail:\*.*Queue/ })).toBeVisible();
       await expect(page.getByText('1 change stream on shop.orders')).toBeVisible();
       expect(await violations(page)).toEqual([]);
-      await page.getByRole('button', { name: /product:\*.*Unknown/ }).click();
+      await page.getByRole('button', { name: /^product:\*/ }).click();
       await expect(page.getByText('Used by: shop-web')).toBeVisible();
       await choose(page, 'Purpose', /^Cache/);
       await page.getByRole('button', { name: 'Save' }).click();

@@ -74,10 +74,21 @@ test('the steps of the guide in both languages', async ({ demo, open }) => {
   expect(await requireReplicas(0)).toMatchObject({ code: 0 });
 });
 
-test('the Overview in both languages, the applications, and the timeline and the revert of an accident', async ({
-  demo,
-  open,
-}) => {
+test('the applications after a watch', async ({ demo, open }) => {
+  await demo.marsad('run', 'backup.take');
+  await demo.mongo.close(); // or it would be a fifth application
+  const page = await open('#/applications', { width: 1440, height: 1500 });
+  await page.getByRole('button', { name: 'Watch for 30 seconds…' }).click();
+  await page.getByRole('button', { name: 'Start watching' }).click();
+  await page.locator('output').getByRole('button', { name: 'Dismiss' }).click({ timeout: 120_000 });
+  await expect(page.getByText('Some applications have no line')).toHaveCount(0);
+  await settled(page);
+  await page.mouse.move(0, 0);
+  await save('assets/screenshot-applications', await page.screenshot());
+  await demo.mongo.connect();
+});
+
+test('the Overview in both languages, and the timeline and the revert of an accident', async ({ demo, open }) => {
   test.slow();
   const marsad = async (...words: string[]) => expect(await demo.marsad(...words)).toMatchObject({ code: 0 });
   const page = await open('#/fleet');
@@ -96,10 +107,6 @@ test('the Overview in both languages, the applications, and the timeline and the
   await expect(page.locator('html')).toHaveAttribute('lang', 'ar');
   await saveOverview(page, 'assets/screenshot-ar');
   await page.getByRole('button', { name: 'English' }).click();
-
-  await page.goto(`${demo.origin}/#/applications`);
-  await settled(page);
-  await save('assets/screenshot-applications', await page.screenshot());
 
   await marsad('lab', 'accident');
   await page.goto(`${demo.origin}/#/backups`);

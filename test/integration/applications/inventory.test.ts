@@ -6,7 +6,7 @@ import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
 import { GridFSBucket, MongoClient } from 'mongodb';
 import { readInventory } from '../../../main/inventory/inventory.ts';
-import { startConsole } from '../../fixtures/console.ts';
+import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
@@ -28,6 +28,7 @@ test('Redis: workers are found with their queues, and a refused command is named
   };
   const [web, mailer, chat] = ['web-1', 'mailer', 'chat'].map(client);
   await client('web-2').set('cart:1', 'x'.repeat(100_000));
+  await web.set('shop:cache:1', JSON.stringify({ cookie: { originalMaxAge: 1 } }), 'EX', 600);
   await web.xgroup('CREATE', 'clicks', 'counters', '$', 'MKSTREAM');
   await chat.subscribe('room:1');
   const queue = new Queue('mail', { connection });
@@ -58,6 +59,7 @@ test('Redis: workers are found with their queues, and a refused command is named
       ['bull:mail:*', 'queue', ['bull:mail consumer 2']],
       ['clicks', 'queue', []],
       ['خروج "x"', 'queue', ['mailer consumer 1']],
+      ['shop:cache:*', 'sessions', []],
       ['cart:*', 'unknown', ['web-* client 1']],
     ],
   );
@@ -110,4 +112,64 @@ test('MongoDB: clients are counted, with their change streams, transactions and 
       ['inventory.mail', 'queue', 1],
     ],
   );
+});
+
+test('a watch shows who uses which data, and leaves the profiler as it was', async (t) => {
+  const [node, set] = await Promise.all([servers.redisNode(), servers.mongoSet({ members: [{}] })]);
+  await using admin = await set.connect();
+  const shop = admin.db('shop');
+  const redis = new Redis({ host: '127.0.0.1', port: node.port, connectionName: 'checkout' });
+  const [checkout, billing] = ['checkout', 'billing'].map(
+    (appName) => new MongoClient(`mongodb://${set.seeds}/`, { appName }),
+  );
+  await Promise.all([
+    redis.set('cart:1', 'x'),
+    ...['orders', 'invoices'].map((name) => shop.collection(name).insertOne({})),
+  ]);
+  const setting = { was: 1, slowms: 60_000 };
+  await shop.command({ profile: setting.was, slowms: setting.slowms });
+  const profiler = () => shop.command({ profile: -1 }).then(({ was, slowms }) => ({ was, slowms }));
+  const folder = await servers.newFolder('console');
+  const on = await startConsole({
+    lifetime: servers.lifetime,
+    folder,
+    mongo: set,
+    redisSeeds: [`127.0.0.1:${node.port}`],
+  });
+  const { app, profileId } = on;
+  async function map() {
+    const { applications, groups } = await app.call('applications.read', { profileId, isWatched: false });
+    const nameOf = ({ application }) => applications.find(({ id }) => id === application).name;
+    return Object.fromEntries(
+      groups.map(({ members, usedBy }) => [members[0], usedBy.map(nameOf).filter(Boolean).join()]),
+    );
+  }
+  const use = () =>
+    Promise.all([
+      redis.get('cart:1'),
+      checkout.db('shop').collection('orders').findOne(),
+      billing.db('shop').collection('invoices').findOne(),
+    ]);
+  await use();
+  assert.deepEqual(await map(), { 'cart:*': '', 'shop.orders': '', 'shop.invoices': '' });
+
+  const traffic = setInterval(() => void use().catch(() => {}), 50);
+  t.after(() => (clearInterval(traffic), redis.disconnect(), Promise.all([checkout.close(), billing.close()])));
+  await runRunbook(on, 'applications.watch', { for: '2 s' });
+  clearInterval(traffic);
+  assert.deepEqual(await profiler(), setting);
+  await billing.close();
+  await shop.command({ profile: 0 });
+  await shop.collection('system.profile').drop();
+  assert.deepEqual(await map(), { 'cart:*': 'checkout', 'shop.orders': 'checkout', 'shop.invoices': 'billing' });
+
+  let runId;
+  const cancelled = runRunbook(on, 'applications.watch', {}, ({ run }) => (runId = run.id));
+  await waitFor(async () => runId && (await profiler()).was === 2);
+  await app.call('runs.cancel', { runId });
+  await assert.rejects(cancelled, /cancelled/);
+  assert.deepEqual(await profiler(), { ...setting, was: 0 });
+
+  await app.call('profiles.setReadOnly', { profileId, readOnly: true, confirmation: '', reason: '' });
+  await assert.rejects(runRunbook(on, 'applications.watch'), { code: 'denied' });
 });

@@ -131,7 +131,7 @@ async function oneRedis(settings: Record<string, string> = {}) {
   const on = await startConsole({ lifetime: servers.lifetime, folder, redisSeeds: [`127.0.0.1:${node.port}`] });
   const { app, profileId } = on;
   const fill = (name: (index: number) => string, count: number, ...more: string[]) =>
-    redis.pipeline(Array.from({ length: count }, (_, index) => ['set', name(index), 'x', ...more])).exec();
+    redis.pipeline(Array.from({ length: count }, (_, index) => ['set', name(index), '<p>', ...more])).exec();
   const report = () => app.call('redis.cacheReport', { profileId });
   const mark = (pattern: string) =>
     app.call('redis.markCache', { onProfile: profileId, family: { database: 0, pattern }, isCache: true });
@@ -145,7 +145,8 @@ test('only a known cache is offered a TTL, and it reaches no other key', async (
   for (const name of ['cache:page:N', 'cache:user:N', 'cache:user:N:lock', 'user:N', 'user:N:cart', 'sess:N', 'shop:N'])
     await fill((index) => name.replace('N', String(index)), 20);
   await redis.rpush('shop:queue', 'job');
-  await Promise.all([mark('user:*'), mark('shop:*')]);
+  assert.equal((await standings())['cache:page:*'], 'unknown');
+  await Promise.all([mark('cache:page:*'), mark('user:*'), mark('shop:*')]);
   assert.deepEqual(await standings(), {
     'cache:page:*': 'cache',
     'cache:user:*': 'unknown',
@@ -171,7 +172,7 @@ test('a sample proves no cache, and neither does a server whose queue is empty',
   await redis.rpop('mail');
   assert.equal((await report()).uses.isWhole, false);
   await redis.config('RESETSTAT');
-  await fill((index) => `cache:${index}`, 40_000);
+  await fill((index) => `cache:${index}`, 40_000, 'EX', '600');
   assert.deepEqual([(await report()).uses.isWhole, await standings()], [false, { 'cache:*': 'unknown' }]);
   await mark('*');
   assert.deepEqual([(await report()).uses.isWhole, await standings()], [true, { 'cache:*': 'cache' }]);

@@ -195,6 +195,11 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     victim: mongoPrimary,
     tidy: (world) => setProfiler(world, { profile: 0, slowms: 100 }),
   },
+  'applications.watch': {
+    parameters: async () => ({ for: '1 s' }),
+    victim: mongoPrimary,
+    tidy: (world) => setProfiler(world, { profile: 0, slowms: 100 }),
+  },
   'mongo.kill-operation': {
     parameters: async ({ client }) => ({ opid: await startLongOperation(client, DATABASE, 'users') }),
     victim: mongoPrimary,

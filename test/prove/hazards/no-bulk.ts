@@ -12,7 +12,7 @@ export const WITHOUT_ROW: Readonly<Record<string, string>> = {
     redis.set-primary redis.announce redis.disconnect-client redis.kill-script
     mongo.failover mongo.initiate mongo.add-member mongo.remove-member mongo.force-reconfigure mongo.change-member
     mongo.restart-members mongo.finish-upgrade mongo.resync-member mongo.resize-oplog mongo.renew-certificates
-    mongo.kill-operation mongo.unblock mongo.profiler
+    mongo.kill-operation mongo.unblock mongo.profiler applications.watch
     road.cluster-mode road.grow-cluster road.grow-set road.plain-redis road.replica-set`,
   ),
   ...those(

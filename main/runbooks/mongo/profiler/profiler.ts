@@ -2,10 +2,9 @@
 // setting back; so does whoever ends or undoes it. A console that was killed has it in its journal.
 
 import { z } from 'zod';
-import type { PlannedCommand } from '../../../../shared/model/run.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
-import { nullIfDenied, runMemberCommand } from '../../../steps/mongo-command.ts';
+import { nullIfDenied } from '../../../steps/mongo-command.ts';
 import { namedMemberOrPrimary, profilerStates, type ProfilerState } from '../../../steps/mongo-operations.ts';
 import type { ActStep, RunbookContext, Step, VerifyStep } from '../../engine/runbook.ts';
 import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
@@ -16,6 +15,7 @@ import { numberParameterSchema } from '../../../../shared/input/number-parameter
 import { parseDuration } from '../../../../shared/input/numbers.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { readMemberStartOptions } from '../members/start-options.ts';
+import { databasesSetOtherwise, profilerCommand, setProfilerStates } from './profiler-setting.ts';
 import type en from './en.json';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
 
@@ -125,13 +125,12 @@ const setProfiler = (data: ProfilerData): ActStep => ({
   kind: 'act',
   id: 'set',
   title: text('act.set'),
-  commands: data.former.map(({ database }) => commandOf(data.member, { ...data, database })),
+  commands: wantedStates(data).map((state) => profilerCommand(data.member, state)),
   cancellable: true,
   cleanUpTitle: text('cleanUp'),
   observe: async (context) => ((await wrongOnes(context, data)).length === 0 ? 'done' : 'not-done'),
   async act(context) {
-    const { member, level, slowMs, former } = data;
-    for (const { database } of former) await setOne(context, member, { database, level, slowMs });
+    await setProfilerStates(context, data.member, wantedStates(data));
     await context.record(SET_AT_MS, context.clock.now());
     return undefined;
   },
@@ -146,7 +145,7 @@ const putBackLater = (data: ProfilerData): ActStep => ({
   ...journalledAct('back', {
     id: 'back',
     title: text('act.back', { forMs: data.forMs }),
-    commands: data.former.map(({ database, level, slowMs }) => commandOf(data.member, { database, level, slowMs })),
+    commands: data.former.map((state) => profilerCommand(data.member, state)),
     cancellable: true,
     async act(context) {
       const endMs = (context.recorded(SET_AT_MS) ?? context.clock.now()) + data.forMs;
@@ -161,22 +160,11 @@ const putBackLater = (data: ProfilerData): ActStep => ({
   goesOn: true, // a laptop that slept has lost its lease, and the profiler must not stay on for that
 });
 
-async function putBack(context: RunbookContext, { member, former }: ProfilerData): Promise<void> {
-  for (const state of former) await setOne(context, member, state);
-}
+const putBack = (context: RunbookContext, { member, former }: ProfilerData): Promise<void> =>
+  setProfilerStates(context, member, former);
 
-function commandOf({ label }: MemberName, { database, level, slowMs }: ProfilerState): PlannedCommand {
-  const settings = `${level}, { slowms: ${slowMs} }`;
-  return { where: label, command: `db.getSiblingDB(${JSON.stringify(database)}).setProfilingLevel(${settings})` };
-}
-
-async function setOne(
-  context: RunbookContext,
-  member: MemberName,
-  { database, level, slowMs }: ProfilerState,
-): Promise<void> {
-  await runMemberCommand(context, member, { profile: level, slowms: slowMs }, { database, timeoutMs: 10_000 });
-}
+const wantedStates = ({ former, level, slowMs }: ProfilerData): readonly ProfilerState[] =>
+  former.map(({ database }) => ({ database, level, slowMs }));
 
 const isSet = (data: ProfilerData): VerifyStep => ({
   kind: 'verify',
@@ -185,18 +173,12 @@ const isSet = (data: ProfilerData): VerifyStep => ({
   timeoutMs: 10_000,
   pollMs: 500,
   async read(context) {
-    const wrong = (await wrongOnes(context, data)).map(({ database }) => database).join(', ');
+    const wrong = (await wrongOnes(context, data)).join(', ');
     return wrong === ''
       ? { ok: true, text: text('set.ok', { count: data.former.length }) }
       : { ok: false, text: text('set.not', { databases: wrong }) };
   },
 });
 
-async function wrongOnes(
-  context: RunbookContext,
-  { member, former, level, slowMs }: ProfilerData,
-): Promise<readonly ProfilerState[]> {
-  const wanted = new Set(former.map(({ database }) => database));
-  const states = (await profilerStates(context, member)).filter(({ database }) => wanted.has(database));
-  return states.filter((state) => state.level !== level || state.slowMs !== slowMs);
-}
+const wrongOnes = (context: RunbookContext, data: ProfilerData): Promise<readonly string[]> =>
+  databasesSetOtherwise(context, data.member, wantedStates(data));

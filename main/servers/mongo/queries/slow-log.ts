@@ -16,6 +16,8 @@ export interface SlowQueryEntry {
   readonly sortsInMemory: boolean;
   readonly plan: string;
   readonly application: string;
+  /** Of the client. Absent for the server's own work. */
+  readonly host?: string;
   readonly atMs: number;
 }
 
@@ -128,6 +130,7 @@ async function readProfile(client: MongoClient, database: string): Promise<reado
       hasSortStage: 1,
       planSummary: 1,
       appName: 1,
+      client: 1,
       ts: 1,
     })
     .sort({ $natural: -1 })
@@ -156,7 +159,9 @@ function timeOfLine(line: string): number | null {
 }
 
 function entryOf(found: Document, tookMs: number, atMs: number): SlowQueryEntry {
+  const host: unknown = found['client'] || found['remote']?.replace(/:\d+$/, '');
   return {
+    ...(typeof host === 'string' && { host }),
     namespace: String(found['ns'] ?? ''),
     // A further page belongs to the query that began it.
     command: (found['originatingCommand'] ?? found['command'] ?? {}) as Document,

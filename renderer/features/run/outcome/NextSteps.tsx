@@ -53,6 +53,7 @@ function hrefOf({ opens, namespace }: SuggestedView, { database }: Plan): string
   switch (opens) {
     case 'servers':
       return href('fleet');
+    case 'applications':
     case 'backups':
     case 'slots':
       return href(opens);

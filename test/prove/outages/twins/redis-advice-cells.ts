@@ -24,6 +24,11 @@ async function withCache(site, lines: readonly string[] = [], ...commands: reado
   return { ...it, node, keeps };
 }
 
+const markedCache = async (site) => ({
+  ...(await withCache(site, [], 'RPUSH mail:queue job')),
+  before: () => mark(site, 'cache:page:*'),
+});
+
 /** Later, a burst goes beyond maxmemory. It is removed again, because a server at its limit accepts writes by chance. */
 async function nearlyFull(site, policy = 'noeviction', ...commands: readonly string[]) {
   const it = await withCache(site, ['maxmemory 8mb', `maxmemory-policy ${policy}`], ...commands);
@@ -40,13 +45,14 @@ const allCaches = (site, it) => ({
   ...it,
   keeps: undefined,
   app: { ...it.app, missing: async () => [] },
-  before: async () => site.marsad('cache-advice', '--mark', 'saved:*', 'unsaved:*'),
+  before: async () => site.marsad('cache-advice', '--mark', 'cache:page:*', 'saved:*', 'unsaved:*'),
 });
 
 /** Lookups miss, and a backup has the keys, beside a job that has been done since. */
 async function missing(site, prefix: string, ...commands: readonly string[]) {
   const it = await withCache(site, [], 'SET done:1 job');
   async function before(): Promise<void> {
+    await mark(site, 'cache:page:*');
     await many(it.node, 50, (at) => `SET ${prefix}:${at} x`);
     await site.marsad('run', 'backup.take', '--yes');
     await it.node.send('FLUSHALL');
@@ -116,7 +122,8 @@ const backedUp = async (site, more = async (_it) => {}) => {
 };
 
 export const REDIS_ADVICE_CELLS: readonly Cell[] = [
-  ...adviceCellsOf('cache.expire', 'scorecard', (site) => withCache(site, [], 'RPUSH mail:queue job'), {
+  ...adviceCellsOf('cache.expire', 'scorecard', markedCache, {
+    'only the name speaks of a cache': (site) => withCache(site),
     'a queue lies under the pattern': (site) => withCache(site, [], 'RPUSH cache:page:queue job'),
     'the pattern matches locks': (site) => withCache(site, [], 'SET cache:page:1:lock owner'),
     'the keys are no known cache': (site) => replicated(site, [[]]),
