@@ -91,6 +91,8 @@ export interface FleetState {
   readonly outsiders?: readonly Outsider[];
   /** Recent flushes, drops and bulk changes that nobody has reverted or dismissed, the newest first. Absent without continuous backup. */
   readonly losses?: readonly TimelineMark[];
+  /** How many recent events may still turn out to be losses, because the store is being read for them. */
+  readonly unreadEvents?: number;
   /** Those of the last 30 minutes that no run explains and nobody has dismissed, the oldest first. */
   readonly tallyEvents?: readonly TallyEvent[];
   /** What a console that has run for longer sees. */

@@ -181,8 +181,6 @@ function describeSample(event: DataLossEvent): readonly Text[] {
 export function describeEventNotes(event: DataLossEvent): readonly Text[] {
   const { unsure, earlierMs, mayGoOn, revertedBy, undoneBy } = event;
   if (revertedBy) return [viewText('timeline.mark.reverted', { run: revertedBy })];
-  // Nobody looks for the rest of an event that has lost nothing.
-  if (isByClients(event) && lossVerdictOf(event) === 'no-loss') return describeSample(event);
   return [
     ...describeEventRun(event),
     ...describeSample(event),

@@ -4,7 +4,8 @@
 import type { Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { DataLossEvent } from '../../../shared/model/timeline.ts';
-import { dataLossEventId, isBulkWriteEvent, isByClients } from '../../../shared/timeline/marks.ts';
+import { dataLossEventId, isBulkWriteEvent, isByClients, lossVerdictOf } from '../../../shared/timeline/marks.ts';
+import { isTurnOver, nextTurn } from '../continuous/turns.ts';
 import type { NamedEvent, SavedLogs } from '../revert/ledger/saved-events.ts';
 import { revertThatTookBack, revertThatWrote, undoThatBroughtBack } from '../revert/earlier-reverts.ts';
 import { withTimeout } from '../../kit/within-time.ts';
@@ -117,12 +118,20 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
       (samples ??= new SampleKeeper(clock, stop.signal)).request(recent, logs);
       if (samples.reading) await waitFor(samples.reading);
     }
-    return named.map((event) => {
-      const { burst, ...shown } = event;
+    const shown: DataLossEvent[] = [];
+    for (const event of named) {
+      const { burst, doubts, ...plain } = event;
       const taken = burst && samples?.find(event, logs);
-      if (taken?.sample) return { ...shown, sample: taken.sample };
-      return !taken && recent.includes(event) ? { ...shown, isBeingRead: true } : shown;
-    });
+      const sampled = taken?.sample ? { ...plain, sample: taken.sample } : plain;
+      if (isTurnOver()) await nextTurn();
+      if (!taken && recent.includes(event)) shown.push({ ...plain, isBeingRead: true });
+      else
+        shown.push({
+          ...sampled,
+          ...doubts?.settle(!event.run && !event.revertRun && lossVerdictOf(sampled) !== 'no-loss'),
+        });
+    }
+    return shown;
   };
 }
 

@@ -122,8 +122,8 @@ export function createBackupTimelineReader({
 export interface RecentLosses {
   /** The events by which clients have deleted or replaced data that existed. */
   readonly losses: readonly TimelineMark[];
-  /** The store is still being read for an event that may be one of them. */
-  readonly isPending: boolean;
+  /** How many more may be among them, for which the store is still being read. */
+  readonly unread: number;
 }
 
 /** Joining a month of slices takes too long to do it every few seconds for nothing, so their headers are looked at first. */
@@ -141,12 +141,12 @@ export async function readRecentLosses(
   ]);
   const hasMark = (database: TimelineDatabaseKind): boolean =>
     ({ mongo, redis })[database].some(({ activity }) => activity?.marks.some((mark) => mayBeLoss(database, mark)));
-  if (!hasMark('mongo') && !hasMark('redis')) return { losses: [], isPending: false };
+  if (!hasMark('mongo') && !hasMark('redis')) return { losses: [], unread: 0 };
   const { marks } = await read(backups, { profileId, lengthMs: RECENT_MS });
   const open = marks.filter((mark) => mark.isRestorable && isByClients(mark) && mayBeLoss(mark.database, mark));
   return {
     losses: open.filter((mark) => !mark.isBeingRead && lossVerdictOf(mark) === 'loss'),
-    isPending: open.some(({ isBeingRead }) => isBeingRead),
+    unread: open.filter(({ isBeingRead }) => isBeingRead).length,
   };
 }
 

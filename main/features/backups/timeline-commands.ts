@@ -13,6 +13,7 @@ import {
 import {
   describeDataLossEvent,
   healthOfEvent,
+  lossVerdictOf,
   describeEventNotes,
   restoreTimeBeforeEvent,
 } from '../../../shared/timeline/marks.ts';
@@ -77,6 +78,8 @@ export function registerTimeline(backups: Command): void {
           ...jsonOutputFields('fields', 'families', 'redisDatabase', 'group', 'unsure', 'revertRun'),
           run: jsonOutputFields('runId', 'runbookId', 'operator'),
           ...jsonOutputFields('earlierMs', 'mayGoOn', 'revertedBy', 'undoneBy'),
+          loss: 'loss, no-loss, unknown',
+          sample: { found: jsonOutputFields('created', 'unchanged', 'refreshed', 'job', 'unclear', 'lost'), scale: '' },
           revert: t('json.revert'),
           restore: t('json.restore'),
         },
@@ -90,6 +93,7 @@ export function registerTimeline(backups: Command): void {
       const marks = timeline.marks.map((mark) => ({
         ...mark,
         before: restoreTimeBeforeEvent(mark),
+        loss: lossVerdictOf(mark),
       }));
       return { ...timeline, marks, profileId: profile.id };
     },

@@ -50,7 +50,7 @@ const TROUBLE = jsonOutputFields('code', 'message', 'hint', 'sinceMs');
 
 const SHAPE: JsonOutputShape<Board> = {
   profile: jsonOutputFields('id', 'name', 'environment', 'readOnly'),
-  ...jsonOutputFields('atMs', 'tookMs'),
+  ...jsonOutputFields('atMs', 'tookMs', 'unreadEvents'),
   problems: [
     {
       ...jsonOutputFields('id', 'area', 'health', 'title', 'cause', 'sinceMs', 'runbookId', 'causedBy'),
@@ -184,6 +184,7 @@ function boardLines(
   return [
     styleTerminalText('bold', escapeForTerminal(`${name} (${environment}${readOnly ? ', read-only' : ''})`)),
     fleetSummary(fleet).map(draw.say).join(' '),
+    ...(fleet.unreadEvents ? [t('fleet.unreadEvents', { events: fleet.unreadEvents })] : []),
     '',
     ...draw.section('fleet.problems', problemLines(fleet, verdicts, draw)),
     ...draw.section('fleet.openRuns', openRuns.map(openRunLine(draw))),
@@ -211,6 +212,7 @@ export function fleetView(fleet: FleetState, verdicts: PlanVerdicts = new Map())
     profile,
     atMs: clock.atMs,
     tookMs: clock.tookMs,
+    unreadEvents: fleet.unreadEvents ?? 0,
     problems: groupProblemsByCause(fleet.problems)
       .flatMap(({ problem, effects }) => [problem, ...effects])
       .map((problem) => ({

@@ -51,7 +51,7 @@ export class Recollection {
   readonly #ended = new AbortController();
   #timeline: BackupTimelineReader | undefined;
   #losses: readonly TimelineMark[] | undefined;
-  #hasUnreadEvents = false;
+  #unreadEvents = 0;
   #reading: Promise<void> | undefined;
   #readMs = -Infinity;
   readonly #tallies: Partial<Record<TallyEvent['area'], TallyWatch>> = {};
@@ -68,7 +68,7 @@ export class Recollection {
   /** True until the first reading of the losses has ended, and while a server or the store is asked about one. */
   get isPending(): boolean {
     return (
-      this.#openQuestions > 0 || this.#hasUnreadEvents || (this.#reading !== undefined && this.#losses === undefined)
+      this.#openQuestions > 0 || this.#unreadEvents > 0 || (this.#reading !== undefined && this.#losses === undefined)
     );
   }
 
@@ -119,7 +119,7 @@ export class Recollection {
   /** Reads the marks of continuous backup if that is due. Never rejects. */
   async readLosses(isWatched: boolean): Promise<void> {
     const { clock, memory, alertsOnDataLoss } = this.#sources;
-    const isWanted = memory && (isWatched || alertsOnDataLoss?.() || this.#losses?.length || this.#hasUnreadEvents);
+    const isWanted = memory && (isWatched || alertsOnDataLoss?.() || this.#losses?.length || this.#unreadEvents > 0);
     if (isWanted && Math.abs(clock.now() - this.#readMs) >= LOSSES_EVERY_MS[isWatched ? 'watched' : 'forAlerts'])
       this.#reading ??= this.#read();
     await this.#reading;
@@ -131,10 +131,10 @@ export class Recollection {
       const { createBackupTimelineReader, readRecentLosses } = await import('../../backup/timeline.ts');
       if (lifetime.ended) return;
       this.#timeline ??= createBackupTimelineReader({ clock, lifetime });
-      const { losses, isPending } = await readRecentLosses(backups, profile.id, this.#timeline, clock.now());
-      [this.#losses, this.#hasUnreadEvents] = [losses, isPending];
+      const { losses, unread } = await readRecentLosses(backups, profile.id, this.#timeline, clock.now());
+      [this.#losses, this.#unreadEvents] = [losses, unread];
     } catch (error) {
-      this.#hasUnreadEvents = false;
+      this.#unreadEvents = 0;
       // A store that cannot be read is a problem of its own.
       if (!(error instanceof AppError) && !lifetime.ended) report(error);
     } finally {
@@ -176,7 +176,7 @@ export class Recollection {
       lookupOwner: this.#lookups.owner,
       sharedSymptoms: this.#sharedSymptoms(nowMs),
       dismissedMs: memory.dismissed(),
-      ...(losses && { losses }),
+      ...(losses && { losses, unreadEvents: this.#unreadEvents }),
     };
   }
 

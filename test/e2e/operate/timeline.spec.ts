@@ -4,7 +4,6 @@ import { Redis } from 'ioredis';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from 'playwright/test';
-import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { BackupTimeline } from '../../../shared/model/timeline.ts';
 import { expect, test, type Demo } from '../demo.ts';
 import { violations } from '../page-checks.ts';
@@ -99,8 +98,9 @@ test('the README’s story ends with Done and a quiet Overview @full', async ({ 
     const isSaved = async () => (await timeline()).lanes.every(({ spans }) => spans.at(-1)!.toMs > quietMs);
     await expect.poll(isSaved, { intervals: [3000] }).toBe(true);
     expect(await cachedPrices(demo)).not.toContain(0);
-    const { losses = [] } = JSON.parse((await demo.marsad('fleet', '--json')).output) as FleetState;
-    expect(losses.filter(({ atMs }) => atMs > beganMs)).toEqual([]);
+    const { problems, unreadEvents } = JSON.parse((await demo.marsad('fleet', '--json')).output);
+    const alarms = problems.filter(({ kind, sinceMs }) => /data-(?:lost|deleted)/.test(kind) && sinceMs > beganMs);
+    expect([alarms, unreadEvents]).toEqual([[], 0]);
     await showLosses(page, []);
     await expect(page.getByRole('link', { name: 'Open the timeline' })).toHaveCount(0);
   } finally {

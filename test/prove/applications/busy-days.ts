@@ -1,8 +1,8 @@
 // Two days of bursts. On the first all of them are ordinary work, and the Overview has to stay quiet. On the second, ten accidents happen
 // amid that work, and the Overview has to name each.
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, Redis } from 'ioredis';
+import { waitFor } from '../../fixtures/wait-for.ts';
 import { carryOut, type Shop } from './dba.ts';
 
 type Command = readonly [string, ...(string | number)[]];
@@ -133,9 +133,13 @@ async function withRedis(shop: Shop, play: (send: Send) => Promise<void>): Promi
 /** The titles of the Overview's problems of lost data, once the work of now is saved. */
 async function reportedLosses({ desk }: Shop): Promise<string[]> {
   const quietMs = Date.now() + APART_MS;
-  await sleep(2 * APART_MS); // each look at the timeline reads all its bursts
-  await desk.waitUntilSaved(quietMs);
-  const { problems } = JSON.parse((await desk.marsad('fleet', '--json')).stdout);
+  const isSaved = async (): Promise<boolean> => {
+    const { sides } = JSON.parse((await desk.marsad('backups', 'continuous', 'status', '--json')).stdout);
+    return sides.every(({ savedUpToMs }: { savedUpToMs: number }) => savedUpToMs > quietMs);
+  };
+  await waitFor(isSaved, { what: 'continuous backup', intervalMs: 3000 });
+  const { problems, unreadEvents } = JSON.parse((await desk.marsad('fleet', '--json')).stdout);
+  if (unreadEvents > 0) console.error(`marsad fleet did not wait for ${unreadEvents} events`);
   return (problems as { kind: string; title: string }[]).flatMap(({ kind, title }) =>
     /data-(?:lost|deleted)/.test(kind) ? title : [],
   );

@@ -46,10 +46,15 @@ interface Row extends Suggestion, Pick<WriteGroup, 'id' | 'verdict' | 'reason'> 
 
 const canTake = (shape: WriteShape): boolean => shape !== OTHER_WRITES && (shape.kind !== 'drop' || isRemoval(shape));
 
-/** Without events, the user has typed the window. */
-export function ledgerOf(log: CountedLog, events: readonly LoggedEvent[], choice: LedgerChoice): JudgedLedger {
+/** Without events, the user has typed the window. `listed`: the series whose groups are wanted. */
+export function ledgerOf(
+  log: CountedLog,
+  events: readonly LoggedEvent[],
+  choice: LedgerChoice,
+  listed = log.series,
+): JudgedLedger {
   const period = hullOf([...log.covered, ...events, ...(choice.window ? [choice.window] : [])]);
-  const rows = log.series.flatMap((series) => rowsOf(log, events, choice, series));
+  const rows = listed.flatMap((series) => rowsOf(log, events, choice, series));
   const taken = rows.filter(({ verdict }) => verdict === 'taken');
   const groups = rows.map((row) => groupOf(log, row, period, events.length > 0, choice));
   const window = choice.window ?? hullOf(taken.length > 0 ? taken.flatMap(({ cells }) => cells) : events);

@@ -37,6 +37,23 @@ export interface NamedEvent extends DataLossEvent {
     /** Some keys of each family. */
     readonly examples: ReadonlyMap<string, readonly string[]>;
   };
+  readonly doubts?: DeferredDoubts;
+}
+
+type Doubts = Pick<DataLossEvent, 'unsure' | 'earlierMs'>;
+
+/** Judging all other writes around a burst takes long, and most bursts turn out to be harmless. It keeps the counted log until it is settled. */
+class DeferredDoubts {
+  #doubts: Doubts | (() => Doubts);
+
+  constructor(find: () => Doubts) {
+    this.#doubts = find;
+  }
+
+  settle(isNeeded: boolean): Doubts {
+    if (typeof this.#doubts === 'function') this.#doubts = isNeeded ? this.#doubts() : {};
+    return this.#doubts;
+  }
 }
 
 type Logs = Omit<SavedLogs, 'signal'>;
@@ -65,15 +82,16 @@ export function batchesOfMarks(marks: readonly DataLossEvent[], logs: Logs): rea
   const batches: DataLossEvent[][] = [];
   for (const own of Map.groupBy(marks, ({ database, branch }) => `${database} ${branch}`).values()) {
     let batch: DataLossEvent[] = [];
+    let newest: typeof batch | undefined;
     for (const mark of own.toSorted((a, b) => b.atMs - a.atMs)) {
       const last = batch.at(-1);
-      const [isNear, isThere] = [
-        (last?.atMs ?? Infinity) - mark.toMs <= NEAR_MS,
-        last && placeOf(last) === placeOf(mark),
-      ];
-      if (batch.length < MARKS_AT_ONCE && (mark.database === 'mongo' ? isNear || isThere : isNear && isThere))
-        batch.push(mark);
+      const [gapMs, isThere] = [(last?.atMs ?? Infinity) - mark.toMs, last && placeOf(last) === placeOf(mark)];
+      // Within `AROUND_MS`, two readings would cover the same stream. But the newest marks must not wait for older ones.
+      const nearMs = batch === newest ? NEAR_MS : AROUND_MS;
+      const joins = mark.database === 'mongo' ? gapMs <= NEAR_MS || isThere : gapMs <= nearMs && isThere;
+      if (batch.length < MARKS_AT_ONCE && joins) batch.push(mark);
       else batches.push((batch = [mark]));
+      newest ??= batch;
     }
   }
   return batches;
@@ -115,7 +133,9 @@ function described(
   event: LoggedEvent,
   reverts: readonly RevertSummary[],
 ): NamedEvent {
-  const { groups, mayGoOn } = ledgerOf(log, [event], { take: [], keep: [], reverts });
+  const choice = { take: [], keep: [], reverts };
+  const { groups, mayGoOn } = ledgerOf(log, [event], choice, [...new Set(event.bursts.map(({ series }) => series))]);
+  const doubts = (): Doubts => doubtsOf(ledgerOf(log, [event], choice).groups, event);
   const shapes = event.bursts.map(({ series }) => series.shape);
   const distinct = (names: readonly string[]): readonly string[] => [...new Set(names)].sort();
   const names = distinct(
@@ -127,8 +147,6 @@ function described(
   const isBulk = isBulkWriteEvent(mark);
   const taken = groups.filter(({ verdict }) => verdict === 'taken');
   const count = (isBulk ? taken : counted).reduce((sum, each) => sum + each.count, 0);
-  const unsure = groups.filter(({ verdict }) => verdict === 'unsure');
-  const earlierMs = Math.min(...unsure.map(({ fromMs }) => fromMs));
   const afters = event.bursts.flatMap((burst) => boundsOf(burst).after ?? []);
   const cells = mark.database === 'redis' ? event.bursts.flatMap((burst) => burst.cells) : [];
   const [redisDatabase = -1, ...others] = new Set(
@@ -142,13 +160,19 @@ function described(
     count,
     ...(mark.database === 'mongo' && { before: afters.reduce(minClusterTime) }),
     ...(mark.database === 'mongo' && names.length > 0 && { collections: names.map(exactNamePattern) }),
-    ...(mark.database === 'redis' && isBulk && { families: names, burst: sentByClients(event, taken) }),
+    ...(mark.database === 'redis' && isBulk
+      ? { families: names, burst: sentByClients(event, taken), doubts: new DeferredDoubts(doubts) }
+      : doubts()),
     ...(mark.kind === 'updates' && { fields: distinct(shapes.flatMap(({ fields }) => fields)) }),
     ...(isBulk && { group: event.bursts[0]!.series.id }),
-    ...(unsure.length > 0 && { unsure: unsure.length }),
-    ...(earlierMs < event.fromMs && { earlierMs }),
     ...(mayGoOn && { mayGoOn }),
   };
+}
+
+function doubtsOf(groups: readonly WriteGroup[], event: LoggedEvent): Doubts {
+  const unsure = groups.filter(({ verdict }) => verdict === 'unsure');
+  const earlierMs = Math.min(...unsure.map(({ fromMs }) => fromMs));
+  return { ...(unsure.length > 0 && { unsure: unsure.length }), ...(earlierMs < event.fromMs && { earlierMs }) };
 }
 
 function sentByClients({ bursts }: LoggedEvent, taken: readonly WriteGroup[]): NonNullable<NamedEvent['burst']> {
