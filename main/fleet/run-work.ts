@@ -18,7 +18,7 @@ export interface RunTopologyChanges {
   /** True for a collection whose drop is a lab's own tidying. */
   readonly isScratch?: (namespace: string) => boolean;
   /** The runs that may have deleted data or changed a primary. */
-  readonly changing?: readonly Pick<RunSummary, 'startedMs' | 'endedMs'>[];
+  readonly changing?: readonly Pick<RunSummary, 'id' | 'runbookId' | 'startedMs' | 'endedMs'>[];
   /** Runs that have begun a change, and neither finished it nor cleaned up. */
   readonly halfDone?: readonly RunSummary[];
 }

@@ -190,6 +190,7 @@ export function createSession(options: SessionOptions): Session {
   const recollection = new Recollection(options);
   /** The last state in which all nodes of a cluster named the same owners. */
   let agreed: FleetState | undefined;
+  let watchedSinceMs: number | undefined;
   const withoutOwnStall = createProcessStallFilter(clock, addEvent);
 
   async function tick(signal: AbortSignal): Promise<void> {
@@ -247,6 +248,8 @@ export function createSession(options: SessionOptions): Session {
       outlook: options.outlook?.() ?? [],
       slotWork: work.slots,
       halfDone: work.halfDone ?? [],
+      changing: work.changing,
+      watchedSinceMs: (watchedSinceMs ??= startedMs),
       restarts: profile.restarts,
     };
     if (heartbeat !== null || before.losses) void recollection.readLosses(onlookers > 0);

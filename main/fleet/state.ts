@@ -33,6 +33,7 @@ import { REDIS_FLEET_AREA } from './areas/redis/redis.ts';
 import type { ReadingOutcome } from './area-reader.ts';
 import { formatAddress } from '../../shared/address.ts';
 import { guideTo } from './diagnosis/common-rows.ts';
+import { withPrecedingRun } from './diagnosis/clues.ts';
 import { diagnose } from './diagnosis/diagnose.ts';
 import { NO_PROBE, type Probe } from './diagnosis/probe.ts';
 import { rankOf } from './diagnosis/links.ts';
@@ -145,11 +146,10 @@ export function withFleetProblems(state: FleetState, known: BackupProblemContext
     evidence,
     look.earlier,
   ))
-    problems[found.id] = {
-      ...found,
-      rank: rankOf(found),
-      sinceMs: before[found.id]?.sinceMs ?? Math.min(beganMs, nowMs),
-    };
+    problems[found.id] = withPrecedingRun(
+      { ...found, rank: rankOf(found), sinceMs: before[found.id]?.sinceMs ?? Math.min(beganMs, nowMs) },
+      known,
+    );
   for (const [id, stood] of Object.entries(before))
     if (!(id in problems) && (isUnanswered(stood, state) || isAppProblemUnanswered(id, state, known.rules)))
       problems[id] = stood;

@@ -12,6 +12,8 @@ export const DECLARED_SIDE_EFFECTS = [
   'stops-servers',
   /** Accepts nothing. Clients feel new settings and users only with their next request, so the check goes on for a moment after the run. */
   'changes-settings',
+  /** Accepts nothing. Clients have to connect or sign in again, so the run ends by naming the applications that have not. */
+  'reconnects-clients',
   /** Accepts nothing. Documents are overwritten, which no board then reports as an accident. */
   'changes-documents',
   /** Accepts nothing. Documents, collections or indexes of MongoDB are changed, which is refused on a shard. */

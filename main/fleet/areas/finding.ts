@@ -39,6 +39,9 @@ export interface BackupProblemContext {
   /** People's own, of this connection. */
   readonly rules?: readonly AlertRule[];
   readonly halfDone?: RunTopologyChanges['halfDone'];
+  readonly changing?: RunTopologyChanges['changing'];
+  /** When this console first read the servers. */
+  readonly watchedSinceMs?: number;
   /** Where the connection says that its servers run. */
   readonly restarts?: Profile['restarts'];
   /** Runs that move slots now. */

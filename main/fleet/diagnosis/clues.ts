@@ -3,7 +3,7 @@
 import { type Problem, isDataLoss } from '../../../shared/model/health.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
 import { primaryViewOf } from '../../servers/redis/health/server-view.ts';
-import type { ProblemFinding } from '../areas/finding.ts';
+import type { BackupProblemContext, ProblemFinding } from '../areas/finding.ts';
 import { serverOfProblem, type Evidence } from './evidence.ts';
 import { diagnosisRowOf, alertPolicyForProblem } from './links.ts';
 import { answeringMembers } from './mongo/views.ts';
@@ -19,6 +19,23 @@ export function cluesAbout(problem: ProblemFinding, evidence: Evidence): Pick<Pr
   if (problem.clues || problem.facts.code || server === '' || !startsProbe(problem)) return {};
   const clues = problem.area === 'redis' ? differingSettings(server, evidence) : memberMessages(server, evidence);
   return clues.length === 0 ? {} : { clues };
+}
+
+/** Rates and probes need some polls to show a problem, and clients some time to run into it. */
+const AFTER_RUN_MS = 120_000;
+
+/** Names the last run before a problem. A console that opened after the run has not seen a problem begin, so it does so only if it knows no cause. */
+export function withPrecedingRun(
+  problem: Problem,
+  { changing = [], watchedSinceMs = Infinity }: Pick<BackupProblemContext, 'changing' | 'watchedSinceMs'>,
+): Problem {
+  const { area, sinceMs, causedBy, runId, clues = [] } = problem;
+  if (causedBy || runId || !['redis', 'mongo', 'apps'].includes(area)) return problem;
+  const [run] = changing
+    .filter(({ startedMs, endedMs }) => startedMs <= sinceMs && endedMs !== null && sinceMs <= endedMs + AFTER_RUN_MS)
+    .toSorted((a, b) => b.startedMs - a.startedMs);
+  if (run === undefined || (watchedSinceMs > run.startedMs && !diagnosisRowOf(problem).isSymptom)) return problem;
+  return { ...problem, clues: [...clues, engineText('clue.run', { runbook: run.runbookId, runId: run.id })] };
 }
 
 /** Advice that nobody is alerted of stands for months, and must cost the servers nothing. */

@@ -12,6 +12,7 @@ import {
   type Language,
   type Wording,
 } from '../../../shared/text.ts';
+import { watchReturns } from './applications/watch-returns.ts';
 import { describeRunAftermath, startRunHarmCheck } from './harm/around-run.ts';
 import type { HarmCheck } from './harm/harm-check.ts';
 import type { StepCompletionVerdict } from './records/journal.ts';
@@ -74,11 +75,12 @@ async function runChecked(
   const { signal, view } = execution;
   let running: Step | null = null;
   try {
+    const applications = watchReturns(execution);
     for (const group of groupsOf(execution.steps.filter((step) => !isDone(execution, step)))) {
       await execution.untilContinued(signal);
       if (Array.isArray(group)) await outages.outlast(() => runChecks(execution, group));
       else {
-        await harm.before(group, signal);
+        await Promise.all([harm.before(group, signal), applications.before()]);
         running = group;
         const run = () => runStep(group.kind === 'act' ? stoppable : execution, group);
         await (group.kind === 'manual' ? run() : outages.outlast(run));
@@ -86,7 +88,7 @@ async function runChecked(
       }
     }
     // Every step is done, so nothing is rolled back: whether the change is worth its harm is for the operator to decide.
-    const isFinished = await harm.finish(signal);
+    const [isFinished] = await Promise.all([harm.finish(signal), applications.finish().catch(execution.report)]);
     if (outages.interruption()) throw outages.interruption();
     const found = harm.found();
     if (found.length > 0)

@@ -40,7 +40,7 @@ export const mongoFailoverRunbook = defineRunbook({
   area: 'mongo',
   effect: 'write',
   needs: { mongoCommands: ['replSetStepDown'], mongoPrivileges: ['replSetStepDown'] },
-  intends: () => ['reduces-redundancy'],
+  intends: () => ['reduces-redundancy', 'reconnects-clients'],
   texts: wordsIn(import.meta.dirname),
   parameters: MongoFailoverParameters,
   plan: planMongoFailover,

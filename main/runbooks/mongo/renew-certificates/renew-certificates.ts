@@ -42,6 +42,7 @@ export const renewMongoCertsRunbook = defineRunbook({
   area: 'mongo',
   effect: 'write',
   needs: { mongoCommands: ['rotateCertificates'], mongoPrivileges: ['rotateCertificates'] },
+  intends: () => ['reconnects-clients'],
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),
   parameters: z.strictObject({}),

@@ -82,7 +82,7 @@ export const mongoRequireLoginRunbook = defineRunbook({
   area: 'mongo',
   effect: 'write',
   needs: { noOperatorOn: ['mongo'], needsNoMajority: true },
-  intends: () => ['refuses-clients', 'stops-servers'],
+  intends: () => ['refuses-clients', 'stops-servers', 'reconnects-clients'],
   guided: true,
   texts: WORDS,
   parameters: z.strictObject({

@@ -45,6 +45,7 @@ export const mongoRestartMembersRunbook = defineRunbook({
   area: 'mongo',
   effect: 'write',
   needs: { mongoCommands: ['replSetStepDown'], needsNoMajority: true },
+  intends: () => ['reconnects-clients'],
   guided: true,
   texts: wordsIn(import.meta.dirname, '../failover', '../../../steps', '../members', '../../restarts'),
   parameters: z.strictObject({

@@ -22,8 +22,9 @@ export const redisAclUserRunbook = defineRunbook({
   area: 'redis',
   effect: 'write',
   needs: { redisCommands: ['ACL SETUSER'], noOperatorOn: ['redis'] },
-  intends: ({ change, rules, impact }: AclUserPlanData) => [
+  intends: ({ change, rules, impact, retirement }: AclUserPlanData) => [
     ...acceptedSideEffects({ impact }),
+    ...(retirement ? (['reconnects-clients'] as const) : []),
     change === 'delete' || /(^| )off( |$)/i.test(rules ?? '') ? 'refuses-clients' : 'changes-settings',
   ],
   texts: wordsIn(import.meta.dirname, '../parity', '../nodes'),

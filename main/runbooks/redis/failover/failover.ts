@@ -35,7 +35,7 @@ export const redisFailoverRunbook = defineRunbook({
   area: 'redis',
   effect: 'write',
   needs: { redisCommands: ['CLUSTER FAILOVER'] },
-  intends: (data: RedisFailoverPlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
+  intends: (data: RedisFailoverPlanData) => ['reduces-redundancy', 'reconnects-clients', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../agreement', '../parity', '../../copies', '../../silent-servers'),
   parameters: RedisFailoverParameters,
   plan: planRedisFailover,

@@ -36,7 +36,7 @@ export const redisRestartNodesRunbook = defineRunbook({
   area: 'redis',
   effect: 'write',
   needs: { redisCommands: ['CLUSTER FAILOVER'] },
-  intends: acceptedSideEffects,
+  intends: (data: Parameters<typeof acceptedSideEffects>[0]) => ['reconnects-clients', ...acceptedSideEffects(data)],
   guided: true,
   texts: wordsIn(
     import.meta.dirname,

@@ -41,6 +41,7 @@ export const redisSentinelFailoverRunbook = defineRunbook({
   needs: { ofPlan: ({ mode }: SentinelFailoverPlanData) => ({ healsRedis: mode === 'force' }) },
   intends: (data: SentinelFailoverPlanData) => [
     'reduces-redundancy',
+    'reconnects-clients',
     // The lost primary is then listed as a replica that is down.
     ...(data.mode === 'force' ? (['stops-servers'] as const) : []),
     ...acceptedSideEffects(data),

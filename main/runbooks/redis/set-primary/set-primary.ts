@@ -50,6 +50,7 @@ export const redisSetPrimaryRunbook = defineRunbook({
     ...acceptedSideEffects(data),
     'removes-keys',
     'reduces-redundancy',
+    'reconnects-clients',
     'refuses-clients',
     'stops-servers',
   ],
