@@ -144,6 +144,8 @@ export interface UnrevertedSchemaChange {
 export interface RevertPreview {
   readonly database: TimelineDatabaseKind;
   readonly counts: RevertCounts;
+  /** Those among the reverted ones that it deletes. */
+  readonly removed?: number;
   /** Other writes to the same collections or keys since the window began. */
   readonly laterWrites: number;
   /** False if some later writes could not be read, so that only values were compared for that time. */

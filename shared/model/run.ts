@@ -172,6 +172,8 @@ export interface PlannedChange {
 /** What a plan comes to. It sums up the rest of the plan and may hold live figures, so it is not part of what is confirmed. */
 export interface PlanOutcome {
   readonly sentence: Text;
+  /** In place of the runbook's own words on the button that starts the run. */
+  readonly button?: Text;
   /** What the sentence reaches on the servers now, such as the key families that match a pattern. */
   readonly reach?: Text;
   /** Its runbook could lose data, but this plan cannot. It changes the label, and no safeguard. */

@@ -5,8 +5,9 @@ import { viewText, type LabelledValue, type NamedColumn, type CellDisplayValue }
 import type { RevertedFamily, RevertPreview, RevertRow, UnrevertedSchemaChange } from '../model/revert.ts';
 import { csvFile } from '../writers/csv.ts';
 
-export function revertFacts({ database, counts, laterWrites }: RevertPreview): readonly LabelledValue[] {
+export function revertFacts({ database, counts, removed = 0, laterWrites }: RevertPreview): readonly LabelledValue[] {
   const others: readonly LabelledValue[] = [
+    { title: viewText('revert.removed'), value: removed, tone: 'attention' },
     { title: viewText('revert.conflict'), value: counts.conflict, tone: 'attention' },
     { title: viewText('revert.refused'), value: counts.refused, tone: 'attention' },
     { title: viewText('revert.deleted'), value: counts.deleted },

@@ -4,11 +4,12 @@
 import type { DataGroup, DataMark } from '../../../shared/model/apps/inventory.ts';
 import type { UnrevertedSchemaChange } from '../../../shared/model/revert.ts';
 import { runbookCommand } from '../../../shared/writers/marsad-command.ts';
+import { inBothLanguages } from '../../../shared/text.ts';
 import { limits } from '../../../shared/limits.ts';
 import type { Registrations } from '../../inventory/affected/registrations.ts';
 import { affectedWords } from '../../inventory/affected/words.ts';
 import { readInventory } from '../../inventory/inventory.ts';
-import { keyGroupFinder } from '../../inventory/key-groups.ts';
+import { hasId, holdsEntries, keyGroupFinder } from '../../inventory/key-groups.ts';
 import { groupSampledKeys, KeySampler, type SampledKeys } from '../../inventory/key-sampler.ts';
 import { memberWith, queuesAmong, roleInQueue, type Queue } from '../../inventory/queues.ts';
 import type { ReplayContext } from '../context.ts';
@@ -53,6 +54,8 @@ export interface RevertedQueue extends Queue {
   readonly verdict: 'merged' | 'doubt' | 'mixed' | 'held' | 'worked' | 'undo';
   /** Brings the old jobs of a queue that is left. */
   readonly command: string;
+  /** Of a `mixed` one whose lists can be merged: the old keys that would come back, and those whose names new jobs have taken. */
+  readonly merge?: { readonly command: string; readonly back: number; readonly reused: number };
 }
 
 export const isQueueLeft = ({ verdict }: RevertedQueue): boolean => verdict !== 'merged' && verdict !== 'doubt';
@@ -204,21 +207,36 @@ export async function judgeRevertedQueues(
   const open = queues.filter((queue) => !isWorked(queue) && (mayMix(queue) || queue.mayHaveHeld));
   const queueOf = keyGroupFinder(open);
   const [mixed, held] = [new Set<Queue>(), new Set<Queue>()];
+  const costs = new Map(open.map((queue) => [queue, { back: 0, reused: 0, losesLists: false }]));
   const ownOf = ({ container, id }: RevertSubject<Key>) => queueOf(databaseOf(container), id);
   const isTelling = (subject: RevertSubject<Key>): boolean => {
     const queue = subject.changes.length > 0 ? ownOf(subject) : undefined;
-    if (queue === undefined || mixed.has(queue)) return false;
+    if (queue === undefined) return false;
     const role = roleInQueue(queue, subject.id);
     return role === 'held' || (role !== 'upkeep' && mayMix(queue));
+  };
+  /** The verdict is known, and the stream shows that this key would come back whole. */
+  const needsNoRead = (subject: RevertSubject<Key>): boolean =>
+    mixed.has(ownOf(subject)!) && mistake.isStreamComplete && mistake.touchesOf(subject).size === 0;
+  const count = (subject: RevertSubject<Key>, isReused: boolean, isChanged = true): void => {
+    const [queue, before] = [ownOf(subject)!, subject.changes[0]!.before];
+    if (!before || roleInQueue(queue, subject.id) !== 'jobs') return;
+    const cost = costs.get(queue)!;
+    if (holdsEntries(before.content.kind)) cost.losesLists ||= isReused && !isChanged;
+    else if (hasId(String(subject.id))) cost[isReused ? 'reused' : 'back'] += 1;
   };
   if (open.length > 0) await mistake.catchUp();
   for await (const { subjects } of open.length > 0 ? revertSubjectBatches(mistake, 0, Infinity) : [])
     for (const part of splitList(subjects, limits.revertBatchSubjects)) {
-      const own = allItems(part).filter(isTelling);
+      const { known = [], own = [] } = Object.groupBy(allItems(part).filter(isTelling), (subject) =>
+        needsNoRead(subject) ? 'known' : 'own',
+      );
+      for (const subject of known) count(subject, false);
       const values = own.length === 0 ? [] : await live.read(own);
       const batch = values.map((now, index) => ({ subject: own[index]!, now }));
       for (const { subject, conflicts, isChanged } of await mergeRevertBatch(mistake, live.model, batch)) {
         const queue = ownOf(subject)!;
+        count(subject, conflicts.length > 0, isChanged);
         if (conflicts.length > 0 && mayMix(queue)) mixed.add(queue);
         if (isChanged && subject.changes[0]!.before && roleInQueue(queue, subject.id) === 'held') held.add(queue);
       }
@@ -236,11 +254,13 @@ export async function judgeRevertedQueues(
   return queues.map((queue) => {
     const { system, database, members, purpose, name, isLinked } = queue;
     const verdict = verdictOf(queue);
-    const command =
-      verdict === 'mixed'
-        ? restoreCommand(queue, context.profile.id)
-        : revertCommand({ ...asked, queues: 'merge' }, context.profile.id);
-    return { system, database, members, purpose, name, isLinked, verdict, command };
+    const merging = revertCommand({ ...asked, queues: 'merge' }, context.profile.id);
+    const command = verdict === 'mixed' ? restoreCommand(queue, context.profile.id) : merging;
+    const { back = 0, reused = 0, losesLists } = costs.get(queue) ?? {};
+    // A merge does not widen a key pattern to the whole queue.
+    const mayMerge = verdict === 'mixed' && back > 0 && reused > 0 && !losesLists && (asked.redisKeys ?? '*') === '*';
+    const merge = mayMerge && { merge: { command: merging, back, reused } };
+    return { system, database, members, purpose, name, isLinked, verdict, command, ...merge };
   });
 }
 
@@ -261,10 +281,17 @@ export function replacingQueue({ database }: Queue, pattern: string): Readonly<R
 
 export function unrevertedQueues(queues: readonly RevertedQueue[]): readonly UnrevertedSchemaChange[] {
   // `queues=merge` reaches every queue that still lacks its old jobs, so the commands that replace one come first.
-  const ordered = queues.toSorted((a, b) => Number(b.verdict === 'mixed') - Number(a.verdict === 'mixed'));
-  return ordered.flatMap(({ verdict, name, database, command }) => {
+  const needsReplacing = ({ verdict, merge }: RevertedQueue): number => Number(verdict === 'mixed' && !merge);
+  const ordered = queues.toSorted((a, b) => needsReplacing(b) - needsReplacing(a));
+  return ordered.flatMap(({ verdict, name, database, command, merge }) => {
     if (verdict === 'merged') return [];
-    const what = affectedWords(verdict === 'doubt' ? 'doubt.held' : `left.${verdict}`, { names: name, command });
+    const what = merge
+      ? inBothLanguages((language) =>
+          [affectedWords('left.mergeable', { names: name, ...merge }), affectedWords('left.orReplace', { command })]
+            .map((line) => line[language])
+            .join('\n'),
+        )
+      : affectedWords(verdict === 'doubt' ? 'doubt.held' : `left.${verdict}`, { names: name, command });
     return [{ namespace: `db${database}`, name, reason: 'queue', what }];
   });
 }

@@ -51,6 +51,7 @@ export async function previewRevertChangeSet<Value>(
   { oldWins, onShare }: { readonly oldWins: boolean; readonly onShare: (share: number) => void },
 ): Promise<Omit<RevertPreview, 'database' | 'recreated' | 'skipped'>> {
   const counts = { ...ZERO_REVERT_COUNTS };
+  let removed = 0;
   const [sample, conflicts]: [RevertRow[], RevertRow[]] = [[], []];
   const count = async (batch: readonly RevertMergeResult<Value>[]): Promise<void> => {
     const refusals = await live.refusalsOf?.(batch.filter(({ isChanged }) => isChanged));
@@ -58,6 +59,7 @@ export async function previewRevertChangeSet<Value>(
       const refusal = refusals?.get(merged);
       for (const outcome of revertOutcomesOf(refusal ? { ...merged, refusal } : merged)) {
         counts[outcome] += 1;
+        if (outcome === 'reverted' && merged.result === null) removed += 1;
         if (outcome === 'unchanged') continue;
         const rows = (most: number): Iterable<RevertRow> =>
           firstRows(
@@ -92,7 +94,14 @@ export async function previewRevertChangeSet<Value>(
     }
     onShare(done / mistake.size);
   }
-  return { counts, sample, conflicts, laterWrites: mistake.laterWrites, isStreamComplete: mistake.isStreamComplete };
+  return {
+    counts,
+    removed,
+    sample,
+    conflicts,
+    laterWrites: mistake.laterWrites,
+    isStreamComplete: mistake.isStreamComplete,
+  };
 }
 
 export function changedFields<Value>(

@@ -98,6 +98,7 @@ function PlanWorkspace({ runbook, profile, asked, opensForm }: PlanWorkspaceProp
   const isRevert = runbook.id === 'backup.revert' && runbook.origin === 'code';
   const title = sayText(plan === null ? { key: 'title' } : plan.title, texts);
   const buttonKey = [`button.${plan?.title.key}`, 'button'].find((key) => Object.hasOwn(texts.en, key));
+  const button = plan?.outcome?.button ?? (buttonKey && { key: buttonKey });
   return (
     <LayoutRows>
       <ScreenHeader
@@ -175,9 +176,7 @@ function PlanWorkspace({ runbook, profile, asked, opensForm }: PlanWorkspaceProp
       <ConfirmRunPanel
         desk={desk}
         profile={profile}
-        act={
-          buttonKey ? sayText({ key: buttonKey }, texts) : t(runbook.guided ? 'confirm.beginSteps' : 'confirm.runSteps')
-        }
+        act={button ? sayText(button, texts) : t(runbook.guided ? 'confirm.beginSteps' : 'confirm.runSteps')}
         isGuided={runbook.guided}
         onAllowChanges={() => setIsAllowing(true)}
       />

@@ -9,9 +9,9 @@ export const liveWarningsOf = ({ warnings, liveWarnings = [] }: Plan): string =>
 export const reportOf = ({ missing, aftermath }: RunState): string =>
   [...Object.values(missing), ...(aftermath?.applications ?? [])].map((each) => say({}, each)).join('\n');
 
-/** The runbook and the parameters of the command that a run has printed. */
-export function printedRunOf(state: RunState): [string, Record<string, string>] {
-  const [, id, rest] = /marsad run (\S+) (.*) --profile/.exec(reportOf(state))!;
+/** The runbook and the parameters of a command that a run has printed. */
+export function printedRunOf(state: RunState, nth = 0): [string, Record<string, string>] {
+  const [, id, rest] = [...reportOf(state).matchAll(/marsad run (\S+) (.*) --profile/g)].at(nth)!;
   const words = rest!.split(' ').map((word) => word.replaceAll("'", '').split('='));
   return [id!, Object.fromEntries(words)];
 }

@@ -115,3 +115,9 @@ test('a restore names the counters that go back without their collection, and th
   assert.doesNotMatch(await said('shop.counters,shop.invoices'), /shop\.counters/);
   assert.match(await said('shop.sessions'), /sessions in shop\.sessions/);
 });
+
+test('a revert of inserts has their number on its button', async () => {
+  const window = await windowOf(() => named('imported').insertMany([1, 2, 3].map((_id) => ({ _id }))));
+  const { button } = (await bench.plan('backup.revert', window)).outcome!;
+  assert.deepEqual(button, { key: 'deletes.documents', values: { count: 3 } });
+});

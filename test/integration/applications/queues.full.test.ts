@@ -61,7 +61,7 @@ async function openSite(t: TestContext) {
   return { lifetime, connection, bench, send, add, work, drain, now, windowOf };
 }
 
-test('a revert leaves a queue whose ids were reused, and its printed command brings the old jobs', async (t) => {
+test('a revert leaves a queue whose ids were reused, and its last printed command brings all old jobs', async (t) => {
   const { bench, send, add, drain, windowOf } = await openSite(t);
   await add('old1 old2 old3 old4');
   await send('set cart:1 x');
@@ -70,8 +70,39 @@ test('a revert leaves a queue whose ids were reused, and its printed command bri
   const revert = await bench.run('backup.revert', window);
   assert.match(liveWarningsOf(revert.plan), /queue bull:mail:\*/);
   assert.deepEqual([revert.run.status, await send('get cart:1'), await drain()], ['incomplete', ['x'], 'new1']);
-  assertDone(await bench.run(...printedRunOf(revert)));
+  assertDone(await bench.run(...printedRunOf(revert, -1)));
   assert.equal(await drain(), 'old1 old2 old3 old4');
+});
+
+test('after a flush under a live producer, a revert offers the merge first, and counts what it costs', async (t) => {
+  const { bench, send, add, drain, windowOf } = await openSite(t);
+  await add('old1 old2 old3 old4 old5');
+  const window = await windowOf(() => send('flushall'));
+  await add('new1 new2');
+  const revert = await bench.run('backup.revert', window);
+  assert.match(reportOf(revert), /back 3 keys.* 2 keys/);
+  const [offer] = revert.conclusion!.next!;
+  assert.deepEqual([printedRunOf(revert)[1]['queues'], offer!.label!.values!['reused']], ['merge', 2]);
+  await bench.run(offer!.runbookId, offer!.parameters);
+  assert.equal((await drain()).split(' ').sort().join(' '), 'new1 new2 old3 old4 old5');
+});
+
+test('a revert that mainly deletes has the number in its headline and on its button', async (t) => {
+  const { bench, send, windowOf } = await openSite(t);
+  await send('mset price:1 1 price:2 2', 'rpush log a');
+  await bench.take();
+  await send('set price:3 3');
+  const shown = async (asked: Record<string, string>) => {
+    const { sentence, button } = (await bench.plan('backup.revert', asked)).outcome!;
+    return [button?.key, button?.values?.['count'], sentence.values?.['count']];
+  };
+  const added = await windowOf(() => send('mset job:1 a job:2 b job:3 c price:1 0'));
+  assert.deepEqual(await shown(added), ['deletes.keys', 3, 3]);
+  assert.deepEqual(await shown(await windowOf(() => send('rpush log b c'))), ['deletes.entries', 2, 2]);
+  const overwritten = await windowOf(() => send('mset price:2 0 price:3 0 price:4 0'));
+  assert.deepEqual(await shown(overwritten), [undefined, undefined, undefined]);
+  const revert = await bench.run('backup.revert', await windowOf(() => send('del price:1 price:2')));
+  assert.deepEqual(await shown({ undo: revert.run.id }), ['deletes.keys', 2, 2]);
 });
 
 test('a revert brings back all of a queue that nobody has written since, and its undo cuts none in two', async (t) => {
@@ -212,13 +243,9 @@ test('a restore of a sorted set watches the traffic only once the server has ser
 test('neither a restore nor a revert brings back the registration of a worker, unless it is named', async (t) => {
   const { bench, send, windowOf } = await openSite(t);
   await send('hset rq:worker:mailer state idle', 'expire rq:worker:mailer 480', 'sadd rq:queues rq:queue:default');
-  const ways = async (window: Record<string, string>) =>
-    [
-      ['backup.revert', window],
-      ['backup.restore', { set: 'newest' }],
-    ] as const;
   await bench.take();
-  for (const [id, asked] of await ways(await windowOf(() => send('flushall')))) {
+  const ways = { 'backup.revert': await windowOf(() => send('flushall')), 'backup.restore': { set: 'newest' } };
+  for (const [id, asked] of Object.entries(ways)) {
     const run = await bench.run(id, asked);
     assertDone(run);
     assert.deepEqual(await send('keys rq:*', 'flushall'), [['rq:queues'], 'OK'], id);

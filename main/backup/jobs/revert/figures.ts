@@ -2,7 +2,9 @@
 // so they cannot be warnings, which are part of the plan's hash. Pure.
 
 import type { WriteGroup } from '../../../../shared/model/revert.ts';
-import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import type { PlanOutcome } from '../../../../shared/model/run.ts';
+import { inBothLanguages, say, someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import type { RevertDeletions } from '../../affected/revert-deletions.ts';
 import type { RevertWords } from '../word-keys.ts';
 
 const text = textsOf<RevertWords>();
@@ -20,6 +22,14 @@ const namesOf = (groups: readonly WriteGroup[], parameter: 'take' | 'keep') => (
   ),
   briefNames: someOf([...new Set(groups.map(({ container }) => container))], 3),
 });
+
+/** The headline and the button of a revert that mainly deletes. They name what it deletes most of. `warning` needs no catalogue. */
+export function deletionOutcome(deletions: RevertDeletions, warning?: Text): Pick<PlanOutcome, 'sentence' | 'button'> {
+  const what = (['documents', 'keys', 'entries'] as const).reduce((a, b) => (deletions[b] > deletions[a] ? b : a));
+  const also = inBothLanguages((language) => (warning ? ` ${say({}, warning, language)}` : ''));
+  const count = deletions[what];
+  return { sentence: text(`outcome.deletes.${what}`, { count, also }), button: text(`deletes.${what}`, { count }) };
+}
 
 export function selectionFigures(
   ofMarks: readonly WriteGroup[],

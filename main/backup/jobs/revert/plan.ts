@@ -26,12 +26,14 @@ import { describeWriteShape, inViewWords } from '../../../../shared/timeline/led
 import { viewText } from '../../../../shared/views/view.ts';
 import { runningWrites, runningWriteText } from '../../../steps/running-writes.ts';
 import { readRevertSummaries } from '../../revert/undo/undo-log.ts';
-import { selectionFigures } from './figures.ts';
+import { deletionOutcome, selectionFigures } from './figures.ts';
 import type { RevertWords } from '../word-keys.ts';
 import { splitCommaList } from '../../../../shared/name-patterns.ts';
 import { literalKeyOfPattern } from '../../../servers/redis/keys/key-pattern.ts';
 import { addedCollectionsWarnings, affectedWords } from '../../../inventory/affected/words.ts';
 import { isFileList, type SampledCollection } from '../../../inventory/collection-groups.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import { mainDeletionsOf } from '../../affected/revert-deletions.ts';
 import { amendRevert, collectionsOfLedger } from '../../affected/reverted-collections.ts';
 
 const text = textsOf<RevertWords>();
@@ -100,6 +102,19 @@ export async function planRevert(context: JobContext, typed: RevertRequest): Pro
   const one = oneValueOf(asked, parts);
   const bringsBack =
     one && asked.conflict === 'newer' && asked.kinds?.every((kind) => kind === 'delete' || kind === 'drop');
+  const databases = parts.map(({ database }) => database);
+  // The number changes as clients work, so it stands in the outcome, which is not confirmed.
+  const deletions = context.isConfirmed
+    ? null
+    : await mainDeletionsOf(context, asked, databases, [...ledgers, ...windowLedgers]).catch((error: unknown) => {
+        // The run reports a backup or a log that cannot be read.
+        if (error instanceof AppError && !context.signal.aborted) return null;
+        throw error;
+      });
+  const mayDelete =
+    taken.some(({ kind }) => kind === 'insert') ||
+    (databases.includes('redis') &&
+      taken.some(({ kind, container }) => kind === 'update' && !collections.includes(container)));
   return {
     title: asked.undo
       ? await titleOfUndo(context, asked.undo, parts)
@@ -123,7 +138,7 @@ export async function planRevert(context: JobContext, typed: RevertRequest): Pro
             ? 'outcome.old'
             : fields && marks.length < 2
               ? 'outcome.fields'
-              : asked.mark
+              : asked.mark && !mayDelete
                 ? 'outcome.marks'
                 : 'outcome.all',
           values,
@@ -132,6 +147,7 @@ export async function planRevert(context: JobContext, typed: RevertRequest): Pro
         groups,
         windowLedgers.flatMap((ledger) => ledger.groups),
       ),
+      ...(deletions && deletionOutcome(deletions, stopFirst || undefined)),
     },
     changes: taken.map((group) => ({
       where: group.container === '*' ? 'Redis' : group.container,
@@ -157,7 +173,7 @@ export async function planRevert(context: JobContext, typed: RevertRequest): Pro
       ...(leftOfQueues && { leftOfQueues }),
       running: running ?? [],
       ...(undos.length > 0 && { undos }),
-      databases: parts.map(({ database }) => database),
+      databases,
       redisDatabase: redisDatabaseMeant(asked, context.profile.redis?.database),
       ledgers: ledgers.map((ledger) => ({
         ...ledger,

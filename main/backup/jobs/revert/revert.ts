@@ -5,7 +5,7 @@ import { textsOf } from '../../../../shared/text.ts';
 import { inViewWords } from '../../../../shared/timeline/ledger-view.ts';
 import { describeUnrevertedChange } from '../../../../shared/timeline/revert-view.ts';
 import { RevertParameters } from '../../revert/parameters.ts';
-import { runRevert } from '../../revert/run.ts';
+import { REVERTED_QUEUES, runRevert } from '../../revert/run.ts';
 import { installedMongoVersion, previewRevert } from '../../revert/session.ts';
 import { ledgersOfMarks, rulesIn } from '../../revert/ledger/request-ledgers.ts';
 import { check, journalledAct, runbookOffer } from '../../../steps/make-steps.ts';
@@ -62,17 +62,25 @@ export const revertJob = defineJob({
 
 function concludeRevert(
   { asked, databases, ledgers = [], undos }: RevertPlanData,
-  { recorded }: EndedRun,
+  { recorded, plan }: EndedRun,
 ): RunConclusion {
   const revertedIn = (database: TimelineDatabaseKind): number => recorded(countsKey(database))?.reverted ?? 0;
   const collections = recorded(CHANGED_COLLECTIONS) ?? [];
   const starts = asked.from ? [parseRevertTime(asked, 'from').atMs] : ledgers.map(({ window }) => window.fromMs);
+  const mergeable = (recorded(REVERTED_QUEUES) ?? []).flatMap(({ merge }) => merge ?? []);
+  const reused = mergeable.reduce((sum, each) => sum + each.reused, 0);
+  const next = [
+    ...(mergeable.length > 0
+      ? [runbookOffer('merge', 'backup.revert', { ...plan.parameters, queues: 'merge' }, { reused })]
+      : []),
+    ...(undos ?? []).map((undo) => runbookOffer('repeat', 'backup.revert', { undo })),
+  ];
   return {
     sentence: text(`result.${databases.length === 1 ? databases[0]! : 'all'}`, {
       documents: revertedIn('mongo'),
       keys: revertedIn('redis'),
     }),
-    ...(undos && { next: undos.map((undo) => runbookOffer('repeat', 'backup.revert', { undo })) }),
+    ...(next.length > 0 && { next }),
     ...(collections.length > 0 && {
       replaced: { collections, sinceMs: starts.length > 0 ? Math.min(...starts) : null },
     }),
