@@ -2,4 +2,9 @@
 // driver only to read the oplog around a mark.
 
 export { listBackedUpDeployments } from './recovery/offers/deployments.ts';
-export { type BackupTimelineReader, createBackupTimelineReader, readRecentLosses } from './timeline/read-timeline.ts';
+export {
+  type BackupTimelineReader,
+  createBackupTimelineReader,
+  readRecentLosses,
+  type HarmlessBursts,
+} from './timeline/read-timeline.ts';

@@ -124,7 +124,9 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
       const taken = burst && samples?.find(event, logs);
       const sampled = taken?.sample ? { ...plain, sample: taken.sample } : plain;
       if (isTurnOver()) await nextTurn();
-      if (!taken && recent.includes(event)) shown.push({ ...plain, isBeingRead: true });
+      // A burst that has grown since its sample stays a loss, but it does not stay harmless.
+      const isOutdated = taken && taken.burst.toMs < burst.toMs && lossVerdictOf(sampled) !== 'loss';
+      if ((!taken || isOutdated) && recent.includes(event)) shown.push({ ...plain, isBeingRead: true });
       else
         shown.push({
           ...sampled,

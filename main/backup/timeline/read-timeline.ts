@@ -18,7 +18,14 @@ import type {
   TimelineCoverage,
 } from '../../../shared/model/timeline.ts';
 import type { WriteActivity, DestructiveWriteMark, DestructiveWriteKind } from '../../../shared/timeline/activity.ts';
-import { isByClients, lossVerdictOf, toDataLossEvents, topDataLossEvents } from '../../../shared/timeline/marks.ts';
+import {
+  dataLossEventId,
+  isBulkWriteEvent,
+  isByClients,
+  lossVerdictOf,
+  toDataLossEvents,
+  topDataLossEvents,
+} from '../../../shared/timeline/marks.ts';
 import { timelineColumnIndexes, timelineWriteRates } from '../../../shared/timeline/rates.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { readOplogSlices } from '../recovery/read-coverage.ts';
@@ -37,11 +44,20 @@ const LOSSES: Readonly<Record<TimelineDatabaseKind, readonly DestructiveWriteKin
   mongo: ['drop', 'drop-database', 'updates'],
 };
 
+/** Looking a burst up takes long, so the Overview remembers which of them need no second look, also for the next command. */
+export interface HarmlessBursts {
+  ids(): readonly string[];
+  /** Replaces them. */
+  note(ids: readonly string[]): void;
+}
+
 interface Asked {
   readonly profileId: string;
   readonly lengthMs: number;
   readonly toMs?: number | undefined;
   readonly patienceMs?: number | undefined;
+  /** These are left out, and those that turn out to be harmless are added. */
+  readonly harmless?: HarmlessBursts | undefined;
 }
 
 interface Saved extends TimelineCoverage {
@@ -69,7 +85,7 @@ export function createBackupTimelineReader({
   const offersFor: BackupTimelineReader['offersFor'] = async (backups, profileId, events) =>
     (await makeOffers(backups, await readSavedHistory(backups, profileId), [events]))[0]!;
   const read = async (backups: BackupCatalogue, asked: Asked): Promise<BackupTimeline> => {
-    const { profileId, lengthMs, toMs = clock.now(), patienceMs = PATIENCE_MS } = asked;
+    const { profileId, lengthMs, toMs = clock.now(), patienceMs = PATIENCE_MS, harmless } = asked;
     const history = await readSavedHistory(backups, profileId);
     const sets = history.sets.filter((set) => set.profileId === profileId);
     const branches = Map.groupBy(buildOplogSliceChains(history.oplogSlices), ({ branch }) => branch);
@@ -82,10 +98,12 @@ export function createBackupTimelineReader({
     const period = { fromMs: toMs - lengthMs, toMs };
     // A server's clock may be ahead of this one: what it wrote last must not be missing from a timeline that ends now.
     const endMs = toMs >= clock.now() - lengthMs / 100 ? Infinity : toMs;
-    const marks = saved
+    const all = saved
       .flatMap((lane) => lane.marks)
       .filter((mark) => mark.toMs >= period.fromMs && mark.atMs <= endMs)
       .sort((a, b) => b.atMs - a.atMs);
+    const skipped = new Set(harmless?.ids());
+    const marks = all.filter((mark) => !skipped.has(dataLossEventId(mark)));
     const listed = new Set(topDataLossEvents(marks, MOST_LISTED));
     const unlisted = (database: TimelineDatabaseKind): readonly number[] =>
       marks.filter((mark) => mark.database === database && !listed.has(mark)).map(({ atMs }) => atMs);
@@ -93,6 +111,11 @@ export function createBackupTimelineReader({
       [...listed],
       { profileId, backups, oplog: byBranch, redis: history.redis, stream: history.redisSlices },
       patienceMs,
+    );
+    harmless?.note(
+      all
+        .filter((mark) => (listed.has(mark) ? isHarmless(mark, named) : skipped.has(dataLossEventId(mark))))
+        .map(dataLossEventId),
     );
     const offers = await makeOffers(
       backups,
@@ -119,6 +142,18 @@ export function createBackupTimelineReader({
   return Object.assign(read, { offersFor });
 }
 
+/** A run's burst is harmless for good. One that was reverted is not, because the revert may be undone. */
+function isHarmless(mark: DataLossEvent, events: readonly DataLossEvent[]): boolean {
+  if (mark.database !== 'redis' || !isBulkWriteEvent(mark)) return false;
+  const own = events.filter(
+    ({ database, kind, atMs, toMs }) =>
+      database === 'redis' && kind === mark.kind && atMs <= mark.toMs && mark.atMs <= toMs,
+  );
+  const isSettled = (event: DataLossEvent): boolean =>
+    !event.isBeingRead && Boolean(event.run ?? event.revertRun ?? (event.sample && lossVerdictOf(event) !== 'loss'));
+  return own.length > 0 && own.every(isSettled);
+}
+
 export interface RecentLosses {
   /** The events by which clients have deleted or replaced data that existed. */
   readonly losses: readonly TimelineMark[];
@@ -132,6 +167,7 @@ export async function readRecentLosses(
   profileId: string,
   read: BackupTimelineReader,
   nowMs: number,
+  harmless?: HarmlessBursts,
 ): Promise<RecentLosses> {
   const mayBeLoss = (database: TimelineDatabaseKind, { kind, toMs }: DestructiveWriteMark): boolean =>
     LOSSES[database].includes(kind) && toMs >= nowMs - RECENT_MS;
@@ -142,7 +178,7 @@ export async function readRecentLosses(
   const hasMark = (database: TimelineDatabaseKind): boolean =>
     ({ mongo, redis })[database].some(({ activity }) => activity?.marks.some((mark) => mayBeLoss(database, mark)));
   if (!hasMark('mongo') && !hasMark('redis')) return { losses: [], unread: 0 };
-  const { marks } = await read(backups, { profileId, lengthMs: RECENT_MS });
+  const { marks } = await read(backups, { profileId, lengthMs: RECENT_MS, harmless });
   const open = marks.filter((mark) => mark.isRestorable && isByClients(mark) && mayBeLoss(mark.database, mark));
   return {
     losses: open.filter((mark) => !mark.isBeingRead && lossVerdictOf(mark) === 'loss'),

@@ -126,12 +126,18 @@ export class Recollection {
   }
 
   async #read(): Promise<void> {
-    const { backups, profile, clock, lifetime, report } = this.#sources;
+    const { backups, profile, clock, lifetime, memory, report } = this.#sources;
     try {
       const { createBackupTimelineReader, readRecentLosses } = await import('../../backup/timeline.ts');
       if (lifetime.ended) return;
       this.#timeline ??= createBackupTimelineReader({ clock, lifetime });
-      const { losses, unread } = await readRecentLosses(backups, profile.id, this.#timeline, clock.now());
+      const { losses, unread } = await readRecentLosses(
+        backups,
+        profile.id,
+        this.#timeline,
+        clock.now(),
+        memory?.harmlessBursts,
+      );
       [this.#losses, this.#unreadEvents] = [losses, unread];
     } catch (error) {
       this.#unreadEvents = 0;

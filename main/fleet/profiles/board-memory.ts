@@ -14,6 +14,7 @@ import {
 } from '../../../shared/model/health.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { isJsonEqual } from '../../../shared/wire/same.ts';
+import type { HarmlessBursts } from '../../backup/timeline.ts';
 import { createJsonFileStore } from '../../kit/settings/stored-file.ts';
 import { originOf } from './known-servers.ts';
 import { ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
@@ -77,6 +78,8 @@ const Remembered = z.object({
   tallies: z.record(z.string(), StoredTally).optional(),
   events: z.array(StoredEvent).optional(),
   settled: z.record(z.string(), z.object({ life: z.string(), counters: z.record(z.string(), z.number()) })).optional(),
+  /** The ids of the recent bursts in Redis that were looked up, and showed no loss. */
+  harmlessBursts: Names.optional(),
   /** The symptoms that a running console sees. */
   shared: z.object({ atMs: z.number(), symptoms: z.array(StoredSymptom).readonly() }).optional(),
 });
@@ -102,6 +105,7 @@ export interface BoardMemory {
   noteTally(area: TallyEvent['area'], sample: TallySample, events: readonly TallyEvent[]): void;
   events(): readonly TallyEvent[];
   readonly settledCounters: SettledCounterStore;
+  readonly harmlessBursts: HarmlessBursts;
   shared(): Remembered['shared'];
   share(shared: Remembered['shared']): void;
 }
@@ -189,6 +193,10 @@ export function createBoardMemories(folder: string, report: (error: unknown) => 
           ];
           change((before) => ({ settled: Object.fromEntries(newest(before).slice(-MAX_SERVERS)) })).catch(stopStoring);
         },
+      },
+      harmlessBursts: {
+        ids: () => known.harmlessBursts ?? [],
+        note: (harmlessBursts) => void change(() => ({ harmlessBursts })).catch(stopStoring),
       },
       shared: () => known.shared,
       share: (shared) => void change(() => ({ shared })).catch(stopStoring),
