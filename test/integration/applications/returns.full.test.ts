@@ -1,8 +1,9 @@
-// A failover under two workers, of which only one finds the new primary.
+// Failovers under applications of which only some come back.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
+import { MongoClient } from 'mongodb';
 import { assertDone, startBench } from '../../fixtures/bench/start-bench.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -44,4 +45,22 @@ test('a failover names the worker that has not come back, and is done once all d
   const second = await bench.run('redis.sentinel-failover');
   assertDone(second);
   assert.equal(reportOf(second), '');
+});
+
+test('a failover of MongoDB names the application that has ended during it', async () => {
+  const { lifetime } = servers;
+  const set = await servers.mongoSet();
+  const [steady, fragile] = await Promise.all(
+    ['search', 'audit'].map((appName) => MongoClient.connect(set.uri, { appName })),
+  );
+  for (const client of [steady!, fragile!]) lifetime.add(() => client.close());
+  const bench = await startBench({
+    dataFolder: await servers.newFolder('data'),
+    lifetime,
+    mongo: { seeds: set.seeds, replicaSet: set.name },
+    onJournal: ({ type }) => (type === 'intent' ? fragile!.close() : undefined),
+  });
+  await waitFor(async () => !(await bench.plan('mongo.failover')).blocked);
+  const failover = await bench.run('mongo.failover');
+  assert.deepEqual([failover.run.status, reportOf(failover).match(/audit|search/g)], ['done', ['audit']]);
 });
