@@ -162,7 +162,7 @@ test('two clicks revert the accident, and keep what was written since @full', as
     await panel.getByLabel('Collection name').fill('almashooq.products');
     await panel.getByLabel('Filter, or the document’s _id').fill(`ObjectId('${product._id.toHexString()}')`);
     await panel.getByRole('button', { name: 'Show the history' }).click();
-    await expect(panel.getByRole('list', { name: 'Changes' }).getByRole('listitem').first()).toContainText(
+    await expect(panel.getByRole('list', { name: 'Changes', exact: true }).getByRole('listitem').first()).toContainText(
       /price\s*Before 0\s*After 77/,
     );
   } finally {
@@ -255,10 +255,10 @@ test('a deleted document and key are found from Data and Keys, and come back @fu
 });
 
 async function expireProductCache(page: Page): Promise<void> {
-  await page
-    .getByRole('region', { name: 'Redis may still hold' })
-    .getByText('product:product-*', { exact: true })
-    .click();
+  const caches = page.getByRole('region', { name: 'Redis may still hold' });
+  // The connection remembers the tick of an earlier story.
+  if (!(await caches.getByRole('checkbox', { name: 'product:product-*', exact: true }).isChecked()))
+    await caches.getByText('product:product-*', { exact: true }).click();
   await page.getByRole('link', { name: 'Expire the ticked caches…' }).click();
   await startPlan(page);
   await expectDone(page);

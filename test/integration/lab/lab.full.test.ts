@@ -116,7 +116,6 @@ test('a full lab: servers answer, data are there, the load lives through a failo
     return [...new Set<string>((await connected)['inprog'].map(({ appName }: { appName: string }) => appName))].sort();
   };
   await waitFor(async () => (await applications()).join() === 'checkout,order-worker,sales-report,storefront');
-  await database.collection('jobs').updateMany({}, { $set: { nextRunAt: new Date() } });
   await waitFor(() => database.collection('orders').findOne({ orderNumber: /^order-live/, orderStatus: 'confirmed' }));
   const victim = status.servers.find((server) => server.port === redisPorts[0])!;
   process.kill(victim.pid, 'SIGKILL');
