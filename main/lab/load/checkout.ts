@@ -22,8 +22,8 @@ import {
 } from './shop.ts';
 
 const QUEUE_LENGTH = 200;
-/** A customer may cancel for this long, so the queue always has waiting jobs. */
-const CONFIRM_AFTER_MS = 20_000;
+/** Some jobs wait at any moment, and the worker's writes still begin with the lab. A revert takes a new kind of write for a suspect. */
+const CONFIRM_AFTER_MS = 3000;
 
 export function openCheckout(shop: ShopContext): ShopApplication {
   const { mongo, random, users } = shop;

@@ -45,15 +45,20 @@ function startApplication(name: string, index: number, servers: LabServers, size
   const application = APPLICATIONS[name]!({ redis, mongo, random, users, products });
   const stopping = new AbortController();
   const waiting = new Set<Promise<unknown>>();
+  /** What the last tick left of each operation. So rare writes come evenly, and a revert in a young lab knows them as usual. */
+  const owed = new Map<unknown, number>();
 
   function launch<Client>(on: Client, operations: readonly ShopOperation<Client>[], seconds: number): void {
-    for (const [perSecond, operation] of operations)
-      for (let count = Math.floor(perSecond * seconds + random.next()); count > 0; count--) {
+    for (const [perSecond, operation] of operations) {
+      const due = (owed.get(operation) ?? 0) + perSecond * seconds;
+      owed.set(operation, due % 1);
+      for (let count = Math.floor(due); count > 0; count--) {
         const settled: Promise<unknown> = operation(on)
           .catch(() => undefined)
           .finally(() => waiting.delete(settled));
         waiting.add(settled);
       }
+    }
   }
 
   async function run(): Promise<void> {

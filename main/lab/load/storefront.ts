@@ -36,7 +36,7 @@ export function openStorefront(shop: ShopContext): ShopApplication {
       [3, (database) => findNewest(database, 'orders', { customerId: anyCustomer(shop) }, 'orderStatus')],
       [3, (database) => database.collection('users').findOne({ accountNumber: anyCustomer(shop) }, BOUNDED)],
       [2, (database) => findNewest(database, 'notifications', { recipientId: anyCustomer(shop), isRead: false })],
-      [1, (database) => setFields(database, 'carts', { customerId: anyCartOwner(shop) }, { isActive: true })],
+      [1.5, (database) => setFields(database, 'carts', { customerId: anyCartOwner(shop) }, {})],
     ],
   };
 }
