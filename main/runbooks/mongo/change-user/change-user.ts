@@ -46,7 +46,8 @@ export const mongoChangeUserRunbook = defineRunbook({
   area: 'mongo',
   effect: 'write',
   needs: { mongoCommands: ['updateUser'], noOperatorOn: ['mongo'] },
-  intends: ({ roles }: ChangeData) => [roles === null ? 'refuses-clients' : 'changes-settings'],
+  intends: ({ roles }: ChangeData) =>
+    roles === null ? ['refuses-clients', 'reconnects-clients'] : ['changes-settings'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../accounts'),
   parameters: z.strictObject({
     user: z.string().min(1).max(200),
