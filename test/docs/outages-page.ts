@@ -83,8 +83,23 @@ responds, unless a runbook removed it. A former Redis primary stays on the Overv
 
 ## Deleted or overwritten data
 
-A flush, a drop or a bulk change is a problem for 30 minutes, or until it is restored, [reverted](revert.md) or dismissed. It changes no exit code.
-It raises an alert only if you switch that on in the notification settings (\`alerts.dataLoss\`).
+The Overview reports an accident only if data that existed is gone or replaced. It is a problem for 30 minutes, or until it is restored,
+[reverted](revert.md) or dismissed. It changes no exit code, and raises an alert only if you switch that on in the notification settings (\`alerts.dataLoss\`).
+The changes of Marsad's own runs are no accidents, and neither are the keys that expire later because of them.
+
+A flush, a drop and a bulk update in MongoDB show a loss by themselves. A burst of deletes in MongoDB stays on the timeline, because the oplog does not tell it
+from the work of a TTL index. For a burst in Redis, Marsad looks up a sample of at most 256 keys in the backup and the saved stream:
+
+| The sampled key | Verdict |
+| --- | --- |
+| was new, had expired, or kept its value | No loss. |
+| had a TTL, and got a new value with a TTL | No loss, unless all keys got the same value. |
+| changed while a queue of the same prefix took or removed its id | No loss. |
+| had a TTL, and was deleted or made to expire earlier | Unknown, unless its name says that it is a session. It stays on the timeline. |
+| was deleted, replaced or given a TTL in any other way | A loss. |
+
+A burst is an accident if it lost most of its keys, or 200 more than twice the applications' usual writes. The look-up reads the whole Redis backup in the
+background, and only for bursts of the last 30 minutes. \`marsad fleet\` waits 25 seconds at most, and then says how many are not checked yet (\`unreadEvents\`).
 
 Without continuous backup there is no revert. Marsad then compares the primaries' counters with its last reading, which may be that of another command
 within the last hour. It leaves out what happened while one of its runs changed the servers.

@@ -69,6 +69,8 @@ async function playMonth(seed: number, only: RegExp, program: readonly string[])
     const stopAll = async (): Promise<void> => void (await Promise.all(applications.map((each) => each.stop())));
     lifetime.add(stopAll);
     await Promise.all(applications.map((each) => each.start()));
+    // It has no TTL, and its name alone does not make it a cache.
+    await desk.marsad('applications', '--mark', 'cache', '--keys', 'cache:*');
     await desk.startSaving();
     const replaceServers = async (): Promise<void> => {
       await shop.site.destroy();
