@@ -49,6 +49,7 @@ function seenRedisClient(connection: RedisConnection, isPrimary: boolean): SeenC
     application: `${applicationId('redis', connection)} ${name ? '' : host}`,
     label: name || [host, driver, user === 'default' ? '' : user].filter(Boolean).join(', '),
     connection: `${server} ${address} ${isPrimary}`,
+    isOnReplica: !isPrimary,
     does: pops ? 'pops' : held.includes('subscription') ? 'subscribes' : polls ? 'polls' : isActive ? 'works' : 'idles',
     isWaiting: held.some((kind) => kind !== 'transaction'),
   };

@@ -6,7 +6,13 @@ import { findAbsences, type SeenClient } from './returns.ts';
 function reading(rows: string, isWhole = true) {
   const clients = rows.split(', ').flatMap((row): SeenClient[] => {
     const [application = '', connection = '', does] = row.replace('!', '').split(' ');
-    const seen = { application, label: application, connection, isWaiting: row.endsWith('!') };
+    const seen = {
+      application,
+      label: application,
+      connection,
+      isOnReplica: connection === 'replica',
+      isWaiting: row.endsWith('!'),
+    };
     return row === '' ? [] : [{ ...seen, does: does as SeenClient['does'] }];
   });
   return { clients, isWhole };
@@ -24,6 +30,8 @@ const ROWS = [
   ['a busy worker whose connection stayed is not awaited', 'mail 1 pops!', ['mail 1 works'], ''],
   ['one of two workers is a doubt', 'mail 1 pops!, mail 2 pops!', ['mail 3 pops!'], 'mail fewer'],
   ['a scheduler shows beside clients of the same name', 'py 1 polls, py 2 works', ['py 3 works'], 'py polls'],
+  ['a client with a fixed address stays on the former primary', 'mail 1 works', ['mail replica works'], 'mail replica'],
+  ['a reader of a replica is as it was', 'report replica works', ['report replica works'], ''],
   ['a script may have ended by itself', 'script 1 works, pool 2 idles', [''], 'script gone, pool idle'],
 ] as const;
 

@@ -11,6 +11,7 @@ export interface SeenClient {
   readonly label: string;
   /** It differs once the client has reconnected, or its server has another role. Null where connections are not told apart. */
   readonly connection: string | null;
+  readonly isOnReplica?: boolean;
   /** By its last command, or by what it holds open. */
   readonly does: 'pops' | 'polls' | 'subscribes' | 'watches' | 'works' | 'idles';
   /** It holds a blocking read, a subscription or a change stream, so it is no script that ends by itself. */
@@ -26,7 +27,7 @@ export interface ClientReading {
 }
 
 export interface Absence {
-  readonly kind: 'gone' | 'idle' | 'fewer' | 'pops' | 'polls' | 'subscribes' | 'watches';
+  readonly kind: 'gone' | 'idle' | 'replica' | 'fewer' | 'pops' | 'polls' | 'subscribes' | 'watches';
   readonly label: string;
   /** False where a script that has ended, a long job or a server without an answer would explain it too. */
   readonly isCertain: boolean;
@@ -44,6 +45,18 @@ export function findAbsences(before: ClientReading, after: readonly ClientReadin
       const kind = own.every(({ does }) => does === 'idles') ? 'idle' : 'gone';
       return [{ kind, label, isCertain: isWhole && own.some(({ isWaiting }) => isWaiting) }];
     }
+    // It has a fixed address. Its last command need not show that it writes or takes jobs.
+    if (
+      own.some(({ isOnReplica, does }) => !isOnReplica && does !== 'idles') &&
+      now.every(({ isOnReplica }) => isOnReplica)
+    )
+      return [
+        {
+          kind: 'replica',
+          label,
+          isCertain: isWhole && own.some(({ isWaiting, does }) => isWaiting && does === 'pops'),
+        },
+      ];
     return (['pops', 'polls', 'subscribes', 'watches'] as const).flatMap((work): Absence[] => {
       const did = own.filter(({ does }) => does === work);
       if (did.length === 0 || (work === 'watches' && after.some(({ hasUnownedStream }) => hasUnownedStream))) return [];
