@@ -120,6 +120,8 @@ export interface Affected {
   readonly registrations?: RegistrationRule & { readonly names: readonly string[] };
   /** The key patterns or collections with live sessions that end. */
   readonly sessions?: readonly string[];
+  /** Those that get old sessions back. */
+  readonly oldSessions?: readonly string[];
   /** They may go back, and `stays` does not. */
   readonly counters?: { readonly names: readonly string[]; readonly stays: readonly string[] };
 }

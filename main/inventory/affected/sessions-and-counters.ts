@@ -12,7 +12,7 @@ import { MONGO_READ_OPTIONS } from '../mongo-clients.ts';
 import { wordsOf } from '../names.ts';
 import type { Affected, ChangeEffect, CollectionsChange, KeysChange } from './affected.ts';
 
-type Found = Pick<Affected, 'sessions' | 'counters'>;
+type Found = Pick<Affected, 'sessions' | 'oldSessions' | 'counters'>;
 
 const ENDS_SESSIONS: ReadonlySet<ChangeEffect> = new Set(['replaces', 'removes', 'drops', 'deletes']);
 /** A revert keeps later increments, and a key that is only filled in had no value to lose. */
@@ -41,6 +41,8 @@ export function sessionsAndCountersOfKeys(
   const sessions = keys.filter(
     ({ group, weight }) => group?.purpose === 'sessions' && weight > 0 && (ENDS_SESSIONS.has(effect) || removesNewer),
   );
+  const bringsOld = old !== undefined && !isRevert;
+  const oldSessions = keys.flatMap(({ group }) => (bringsOld && group?.purpose === 'sessions' ? group.members : []));
   const keepsKeys = !patterns.includes('*') || (old !== undefined && !reachesNewer);
   const stays = [...(keepsKeys ? ['Redis'] : []), ...(mongo && !isWithMongo ? ['MongoDB'] : [])];
   // A counter that expires limits a rate, and that of a queue goes back with its jobs.
@@ -55,6 +57,7 @@ export function sessionsAndCountersOfKeys(
     /\d/.test(String(name)) ? keyFamilyPattern(name) : String(name);
   return {
     sessions: [...new Set(sessions.flatMap(({ group }) => group!.members))],
+    ...(oldSessions.length > 0 && { oldSessions: [...new Set(oldSessions)] }),
     ...(counters.length > 0 && { counters: { names: [...new Set(counters.map(nameOf))], stays } }),
   };
 }
@@ -116,5 +119,6 @@ export async function sessionsAndCountersOfCollections(
     if (users.length > 0 || listed === null) names.push(namespace);
     for (const each of listed === null ? [database] : users) stays.add(each);
   }
-  return { sessions, ...(names.length > 0 && { counters: { names, stays: [...stays] } }) };
+  const oldSessions = effect === 'replaces' ? sessions : [];
+  return { sessions, oldSessions, ...(names.length > 0 && { counters: { names, stays: [...stays] } }) };
 }

@@ -95,9 +95,12 @@ function registrationLines(when: 'plan' | 'result', names: readonly string[]): r
   return names.length > 0 ? [affectedWords(`${when}.registrations`, { names: listed(names) })] : [];
 }
 
-function sessionLines({ sessions = [], effect }: Affected): readonly Wording[] {
+function sessionLines({ sessions = [], oldSessions = [], effect }: Affected): readonly Wording[] {
   const key = effect === 'replaces' || effect === 'mixes' ? 'plan.sessions.replaced' : 'plan.sessions';
-  return sessions.length > 0 ? [affectedWords(key, { names: listed(sessions) })] : [];
+  return [
+    ...(sessions.length > 0 ? [affectedWords(key, { names: listed(sessions) })] : []),
+    ...(oldSessions.length > 0 ? [affectedWords('plan.sessions.old', { names: listed(oldSessions) })] : []),
+  ];
 }
 
 function counterLines({ counters }: Affected, when: 'plan' | 'result'): readonly Wording[] {
