@@ -144,7 +144,7 @@ export interface DataLossEvent extends DestructiveWriteMark {
   readonly families?: readonly string[];
   /** Of a bulk change: the id of its largest group of writes. It tells the event from another at the same time. */
   readonly group?: string;
-  /** Of a recent bulk change in Redis: what a sample of its keys held before it. Absent where the keys were not looked up. */
+  /** What a sample of a bulk change's keys held before it. Absent where they were not looked up. In MongoDB, only new documents make one. */
   readonly sample?: BurstSample;
   /** The store is still being read for its names or its sample. */
   readonly isBeingRead?: boolean;
@@ -180,6 +180,8 @@ export interface EventOffers {
   readonly restore: OfferedParameters | null;
   /** For `backup.revert`. */
   readonly revert: OfferedParameters | null;
+  /** Whether one of their collections had a TTL index, as far as the backup and the oplog were read. */
+  readonly hasTtlIndex?: boolean;
 }
 
 export interface TimelineMark extends DataLossEvent, EventOffers {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mergeWriteActivity, MAX_DESTRUCTIVE_WRITE_MARKS, type DestructiveWriteMark } from './activity.ts';
-import { toDataLossEvents, topDataLossEvents, emptiesRedis } from './marks.ts';
+import { lossVerdictOf, toDataLossEvents, topDataLossEvents, emptiesRedis } from './marks.ts';
 
 const DAY_MS = 86_400_000;
 const mark = (kind: DestructiveWriteMark['kind'], atMs: number, count = 1) => ({ kind, atMs, toMs: atMs, count });
@@ -47,5 +47,13 @@ test('a dropped database takes in the drops of its own collections, and no earli
       ['drop', '100.0'],
       ['drop-database', '104.0'],
     ],
+  );
+});
+
+test('a burst of deletes in MongoDB is a loss only where no TTL index can have made it', () => {
+  const deletes = { database: 'mongo', kind: 'deletes', atMs: 1, toMs: 2, count: 2300 } as const;
+  assert.deepEqual(
+    [{ hasTtlIndex: false }, { hasTtlIndex: true }, {}].map((known) => lossVerdictOf({ ...deletes, ...known })),
+    ['loss', 'unknown', 'unknown'],
   );
 });

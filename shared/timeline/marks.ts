@@ -2,7 +2,7 @@
 
 import { limits } from '../limits.ts';
 import type { Health } from '../model/health.ts';
-import type { DataLossEvent, WriteOutcome } from '../model/timeline.ts';
+import type { DataLossEvent, EventOffers, WriteOutcome } from '../model/timeline.ts';
 import { formatExactUtcTime } from '../backups/moment.ts';
 import { someOf, type Text } from '../text.ts';
 import { viewText } from '../views/view.ts';
@@ -86,11 +86,18 @@ export function isByClients({ run, revertRun, revertedBy }: DataLossEvent): bool
   return !run && !revertRun && !revertedBy;
 }
 
+type JudgedEvent = DataLossEvent & Pick<EventOffers, 'hasTtlIndex'>;
+
+/** The oplog does not tell a client's deletes from those of a TTL index. */
+const mayBeTtlIndex = ({ database, kind, hasTtlIndex = true }: JudgedEvent): boolean =>
+  database === 'mongo' && kind === 'deletes' && hasTtlIndex;
+
 /** A flush, a drop and MongoDB's writes show by themselves that data is gone. A burst in Redis needs its sample. */
-export function lossVerdictOf(event: DataLossEvent): 'loss' | 'no-loss' | 'unknown' {
-  if (event.database === 'mongo' || !isBulkWriteEvent(event)) return 'loss';
+export function lossVerdictOf(event: JudgedEvent): 'loss' | 'no-loss' | 'unknown' {
+  if (!isBulkWriteEvent(event)) return 'loss';
+  if (mayBeTtlIndex(event)) return 'unknown';
   const size = sizeOfSample(event);
-  if (size === 0) return 'unknown';
+  if (size === 0) return event.database === 'mongo' ? 'loss' : 'unknown';
   const { found, scale, usualCount } = event.sample!;
   // The applications' usual writes replace values too. What is lost beyond those has to be a bulk change by itself, or most of this one.
   const isBulk = (sampled: number): boolean =>
@@ -101,7 +108,7 @@ export function lossVerdictOf(event: DataLossEvent): 'loss' | 'no-loss' | 'unkno
 const sizeOfSample = ({ sample }: DataLossEvent): number =>
   Object.values(sample?.found ?? {}).reduce((sum, count) => sum + count, 0);
 
-export function healthOfEvent(event: DataLossEvent): Health {
+export function healthOfEvent(event: JudgedEvent): Health {
   const verdict = isByClients(event) ? lossVerdictOf(event) : 'no-loss';
   return verdict === 'loss' ? 'critical' : verdict === 'unknown' ? 'unknown' : 'healthy';
 }
@@ -165,8 +172,11 @@ export function describeEventRun({ run, revertRun }: DataLossEvent): readonly Te
 }
 
 /** Names the outcome that decides the verdict. */
-function describeSample(event: DataLossEvent): readonly Text[] {
-  if (event.database === 'mongo' || !isBulkWriteEvent(event) || !isByClients(event)) return [];
+function describeSample(event: JudgedEvent): readonly Text[] {
+  if (!isBulkWriteEvent(event) || !isByClients(event)) return [];
+  if (event.hasTtlIndex && mayBeTtlIndex(event)) return [viewText('timeline.sample.ttl')];
+  if (event.database === 'mongo')
+    return event.sample ? [viewText('timeline.sample.inserted', { found: event.sample.found.created })] : [];
   const size = sizeOfSample(event);
   if (size === 0) return [viewText(event.isBeingRead ? 'timeline.sample.reading' : 'timeline.sample.none')];
   const [{ found }, verdict] = [event.sample!, lossVerdictOf(event)];
@@ -178,7 +188,7 @@ function describeSample(event: DataLossEvent): readonly Text[] {
 }
 
 /** What to know before the event is reverted or restored. */
-export function describeEventNotes(event: DataLossEvent): readonly Text[] {
+export function describeEventNotes(event: JudgedEvent): readonly Text[] {
   const { unsure, earlierMs, mayGoOn, revertedBy, undoneBy } = event;
   if (revertedBy) return [viewText('timeline.mark.reverted', { run: revertedBy })];
   return [

@@ -87,8 +87,10 @@ The Overview reports an accident only if data that existed is gone or replaced. 
 [reverted](revert.md) or dismissed. It changes no exit code, and raises an alert only if you switch that on in the notification settings (\`alerts.dataLoss\`).
 The changes of Marsad's own runs are no accidents, and neither are the keys that expire later because of them.
 
-A flush, a drop and a bulk update in MongoDB show a loss by themselves. A burst of deletes in MongoDB stays on the timeline, because the oplog does not tell it
-from the work of a TTL index. For a burst in Redis, Marsad looks up a sample of at most 256 keys in the backup and the saved stream:
+A flush, a drop, and a bulk update or delete in MongoDB show a loss by themselves. Single writes to documents that were inserted within the last 15 seconds
+do not count. Deletes in a collection with a TTL index stay on the timeline, because the oplog does not tell them from those of the index.
+
+For a burst in Redis, Marsad looks up a sample of at most 256 keys in the backup and the saved stream:
 
 | The sampled key | Verdict |
 | --- | --- |

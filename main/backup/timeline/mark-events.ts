@@ -101,9 +101,7 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
     if (marks.some(isDue)) await waitFor((reading ??= read().finally(() => (reading = null))));
     // Without its names, an event may be a run's, and a burst cannot be looked up.
     const unread = (mark: DataLossEvent): NamedEvent =>
-      isDuringRun(notes, mark) || (mark.database === 'redis' && isBulkWriteEvent(mark))
-        ? { ...mark, isBeingRead: true }
-        : mark;
+      isDuringRun(notes, mark) || isBulkWriteEvent(mark) ? { ...mark, isBeingRead: true } : mark;
     const events = marks.flatMap((mark) => known.get(keyOf(mark))?.events ?? [unread(mark)]);
     // One slow command may have left several marks.
     const distinct = [...new Map(events.map((event) => [keyOf(event), event])).values()];

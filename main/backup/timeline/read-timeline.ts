@@ -38,11 +38,7 @@ import { mongoTimelineCoverage, redisTimelineCoverage, replayProofSpans } from '
 
 const MOST_LISTED = 100;
 const PATIENCE_MS = 2000;
-const LOSSES: Readonly<Record<TimelineDatabaseKind, readonly DestructiveWriteKind[]>> = {
-  redis: ['flushall', 'flushdb', 'updates', 'deletes'],
-  // The oplog does not tell a client's deletes from those of a TTL index.
-  mongo: ['drop', 'drop-database', 'updates'],
-};
+const LOSSES: readonly DestructiveWriteKind[] = ['flushall', 'flushdb', 'drop', 'drop-database', 'updates', 'deletes'];
 
 /** Looking a burst up takes long, so the Overview remembers which of them need no second look, also for the next command. */
 export interface HarmlessBursts {
@@ -169,17 +165,15 @@ export async function readRecentLosses(
   nowMs: number,
   harmless?: HarmlessBursts,
 ): Promise<RecentLosses> {
-  const mayBeLoss = (database: TimelineDatabaseKind, { kind, toMs }: DestructiveWriteMark): boolean =>
-    LOSSES[database].includes(kind) && toMs >= nowMs - RECENT_MS;
-  const [mongo, redis] = await Promise.all([
+  const mayBeLoss = ({ kind, toMs }: DestructiveWriteMark): boolean =>
+    LOSSES.includes(kind) && toMs >= nowMs - RECENT_MS;
+  const slices = await Promise.all([
     readOplogSlices(backups.oplog, profileId),
     readRedisSlices(backups.stream, profileId),
   ]);
-  const hasMark = (database: TimelineDatabaseKind): boolean =>
-    ({ mongo, redis })[database].some(({ activity }) => activity?.marks.some((mark) => mayBeLoss(database, mark)));
-  if (!hasMark('mongo') && !hasMark('redis')) return { losses: [], unread: 0 };
+  if (!slices.flat().some(({ activity }) => activity?.marks.some(mayBeLoss))) return { losses: [], unread: 0 };
   const { marks } = await read(backups, { profileId, lengthMs: RECENT_MS, harmless });
-  const open = marks.filter((mark) => mark.isRestorable && isByClients(mark) && mayBeLoss(mark.database, mark));
+  const open = marks.filter((mark) => mark.isRestorable && isByClients(mark) && mayBeLoss(mark));
   return {
     losses: open.filter((mark) => !mark.isBeingRead && lossVerdictOf(mark) === 'loss'),
     unread: open.filter(({ isBeingRead }) => isBeingRead).length,

@@ -1,4 +1,4 @@
-// Two days of bursts. On the first all of them are ordinary work, and the Overview has to stay quiet. On the second, ten accidents happen
+// Two days of bursts. On the first all of them are ordinary work, and the Overview has to stay quiet. On the second, eleven accidents happen
 // amid that work, and the Overview has to name each.
 
 import { Cluster, Redis } from 'ioredis';
@@ -39,6 +39,12 @@ const ORDINARY_WORK: Readonly<Record<string, Work>> = {
     send(3000, (id) => ['del', `article:${id}`]).then(() => send(3000, article)),
   'a new field for each article': (send) => send(3000, (id) => ['hset', `article:${id}`, 'currency', 'SAR']),
   'a mass expiry': (send) => send(3000, (id) => ['set', `code:${id}`, id, 'px', 2000]),
+  'a rate limiter in MongoDB': async (_send, shop) => {
+    const consume = (ip: number) =>
+      collectionOf(shop, 'limits').updateOne({ _id: ip }, { $inc: { points: 1 } }, { upsert: true });
+    for (let from = 0; from < 1500; from += 50)
+      await Promise.all(Array.from({ length: 50 }, (_, at) => consume(from + at).then(() => consume(from + at))));
+  },
   'a backup': (_send, shop) => carryOut(shop, ['backup.take']),
   'an invalidation of a cache': (send, shop) =>
     send(1200, (id) => ['set', `product:product-${id}`, id]).then(() =>
@@ -117,6 +123,7 @@ const ACCIDENTS: readonly Accident[] = [
     (id) => ['hdel', 'balances', id],
   ),
   inMongo('offers', (collection) => collection.updateMany({}, { $set: { price: 0 } })),
+  inMongo('receipts', (collection) => collection.deleteMany({})),
   inMongo('invoices', (collection) => collection.drop()),
 ];
 

@@ -138,7 +138,7 @@ export const DAYS: Readonly<Record<string, Day>> = {
     },
   },
 
-  'ten accidents': { isAccident: true, play: playAccidents },
+  'accidents amid work': { isAccident: true, play: playAccidents },
 
   'deleted jobs': {
     isAccident: true,

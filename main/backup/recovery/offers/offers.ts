@@ -21,6 +21,7 @@ const FILES_AT_ONCE = 8;
 
 interface CheckedCollections extends EventCollections {
   readonly canBeMerged: boolean;
+  readonly hasTtlIndex: boolean;
 }
 
 /** One reading of the timeline. */
@@ -65,6 +66,7 @@ export function createOfferMaker(signal: AbortSignal): OfferMaker {
         restore: restoreBeforeEvents(history, events, collections)?.parameters ?? null,
         revert:
           collections?.canBeMerged === false || events.every(isReplacedLater) ? null : revertOfEvents(history, events),
+        ...(collections && { hasTtlIndex: collections.hasTtlIndex }),
       });
     }
     return offers;
@@ -122,6 +124,9 @@ async function checkCollections(
     fitInPlace: !(isStillLive && inBackup.some(isUnrenamableCollection)),
     // A revert leaves out what it cannot merge, and needs one collection that it can.
     canBeMerged: definitions.length === 0 || definitions.some((each) => whyNotMergeable(each) === undefined),
+    hasTtlIndex: definitions.some(({ options, indexes }) =>
+      [options, ...indexes].some((each) => 'expireAfterSeconds' in each),
+    ),
   };
 }
 

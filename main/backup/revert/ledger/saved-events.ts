@@ -165,8 +165,22 @@ function described(
       : doubts()),
     ...(mark.kind === 'updates' && { fields: distinct(shapes.flatMap(({ fields }) => fields)) }),
     ...(isBulk && { group: event.bursts[0]!.series.id }),
+    ...(mark.database === 'mongo' && isBulk && sampleOfDocuments(event, taken)),
     ...(mayGoOn && { mayGoOn }),
   };
+}
+
+const usualCountOf = (groups: readonly WriteGroup[]): number =>
+  groups.reduce((sum, { usualCount }) => sum + usualCount, 0);
+
+function sampleOfDocuments({ bursts }: LoggedEvent, taken: readonly WriteGroup[]): Pick<DataLossEvent, 'sample'> {
+  const { cells, count } = bursts[0]!;
+  const created = Math.min(
+    count,
+    cells.reduce((sum, { ofNewDocuments = 0 }) => sum + ofNewDocuments, 0),
+  );
+  const found = { created, unchanged: 0, refreshed: 0, job: 0, unclear: 0, lost: count - created };
+  return created === 0 ? {} : { sample: { found, scale: 1, usualCount: usualCountOf(taken) } };
 }
 
 function doubtsOf(groups: readonly WriteGroup[], event: LoggedEvent): Doubts {
@@ -188,11 +202,10 @@ function sentByClients({ bursts }: LoggedEvent, taken: readonly WriteGroup[]): N
     const cells = own.flatMap((burst) => burst.cells).slice(0, EXAMPLES_OF_FAMILY);
     return [family, cells.map(({ detail }) => String(detail.example))] as const;
   });
-  const usual = taken.filter(({ shapeId }) => shapes.includes(shapeId));
   return {
     ...hullOf(sent),
     shapes,
-    usualCount: usual.reduce((sum, { usualCount }) => sum + usualCount, 0),
+    usualCount: usualCountOf(taken.filter(({ shapeId }) => shapes.includes(shapeId))),
     examples: new Map(examples),
   };
 }

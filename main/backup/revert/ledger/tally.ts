@@ -39,6 +39,8 @@ export interface Cell extends TimePeriod {
   moreMembers: number;
   /** How many of its deletes are known to be expiries: see `expiries.ts`. */
   expired?: number;
+  /** About how many of its writes went, one by one, to a document that had just been inserted. */
+  ofNewDocuments?: number;
   readonly series: Series;
   readonly detail: CellDetail;
 }
@@ -72,6 +74,7 @@ export interface Series {
 /** The shape of the writes for which the tally had no more room. No rule can select them. */
 export const OTHER_WRITES: WriteShape = { container: '*', kind: 'update', operation: '*', fields: [], origin: 'mixed' };
 
+const NEW_DOCUMENT_MS = 15_000;
 const FINEST_CELL_MS = 10;
 const MOST_CELLS_OF_SERIES = 20_000;
 const FAR_CELL_MS = 250;
@@ -118,6 +121,7 @@ export class WriteTally {
   /** The writes far from every mark must leave room for the shapes of the accident. */
   readonly #shapes = { near: 0, far: 0 };
   readonly #updated = new LastWrites();
+  readonly #inserted = new LastWrites();
   #unit: { readonly id: string; readonly cells: Map<Cell, number> } | null = null;
 
   /** `near` are the periods of the marks, where cells are finer and documents and keys are followed. No cell crosses an edge of `window`. */
@@ -149,12 +153,14 @@ export class WriteTally {
       increase(detail.values, value, 1);
     if (unit !== null) increase((this.#unit ??= { id: unit, cells: new Map() }).cells, cell, 1);
     if (cell.series.shape.kind === 'update') this.#noteUpdate(cell, write);
+    if (at !== undefined) this.#noteDocument(cell, write);
   }
 
   end(): readonly Series[] {
     this.#endUnit();
     // A counted log is remembered for minutes, and with it this tally.
     this.#updated.cells.clear();
+    this.#inserted.cells.clear();
     for (const { cells } of this.#series.values()) cells.sort((a, b) => a.fromMs - b.fromMs);
     return [...this.#series.values()];
   }
@@ -203,6 +209,15 @@ export class WriteTally {
       });
     }
     this.#updated.note(name, cell);
+  }
+
+  /** An application creates a counter or a job, and changes it at once. An `updateMany` or a `deleteMany` is no such work. */
+  #noteDocument(cell: Cell, { shape: { container, kind, origin }, subject, atMs }: LoggedWrite): void {
+    if (kind !== 'insert' && origin === 'command') return;
+    const name = `${container}\0${subject().toString('latin1')}`;
+    if (kind === 'insert') this.#inserted.note(name, cell);
+    else if (atMs - (this.#inserted.cells.get(name)?.toMs ?? 0) <= NEW_DOCUMENT_MS)
+      cell.ofNewDocuments = (cell.ofNewDocuments ?? 0) + this.#inserted.skipMask + 1;
   }
 
   #endUnit(): void {
