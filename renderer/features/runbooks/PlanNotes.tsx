@@ -36,8 +36,8 @@ export function PlanWarnings({ plan, fields, texts }: RunbookFormInfo & { readon
       ))}
     </ul>
   );
-  // One line needs no heading, and the plan then still fits a small window.
-  if (warnings.length > 1) return <Panel title={t('plan.warnings')}>{list}</Panel>;
+  // One or two lines need no heading, and the plan then still fits a small window.
+  if (warnings.length > 2) return <Panel title={t('plan.warnings')}>{list}</Panel>;
   return (
     <section className="px-16" aria-label={t('plan.warnings')}>
       {list}
