@@ -35,7 +35,8 @@ interface OwnWork extends Pick<SavedLogs, 'reverts'> {
 type EventReader = (
   marks: readonly DataLossEvent[],
   logs: Omit<SavedLogs, 'signal' | 'reverts'>,
-  patienceMs: number,
+  /** `isAskedAgain`: the caller polls, so one reading may leave older bursts to the next. */
+  options: { readonly patienceMs: number; readonly isAskedAgain: boolean },
 ) => Promise<readonly DataLossEvent[]>;
 
 export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventReader {
@@ -43,6 +44,8 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
   const stop = new AbortController();
   let reading: Promise<void> | null = null;
   let samples: SampleKeeper | undefined;
+  /** How far the first burst in Redis has come. */
+  let newest: 'unnamed' | 'named' | 'sampled' = 'unnamed';
   lifetime.add(async () => void (stop.abort(), await Promise.all([reading, samples?.reading])));
 
   /** The board asks every few seconds. A bucket is asked again when the marks change, or when it has been listed again. */
@@ -66,7 +69,7 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
     return { reverts, notes };
   }
 
-  return async (marks, saved, patienceMs) => {
+  return async (marks, saved, { patienceMs, isAskedAgain }) => {
     if (marks.length === 0) return marks;
     if (known.size > MOST_REMEMBERED) known.clear();
     const { batchesOfMarks, readEventsOfMarks, savedAround } = await import('../revert/ledger/saved-events.ts');
@@ -81,8 +84,15 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
     const read = async (): Promise<void> => {
       const batches = batchesOfMarks(marks.filter(isDue), logs);
       // Bursts may be routine, so the drops and flushes come first.
-      const weightOf = (batch: readonly DataLossEvent[]): number => Number(batch.every(isBulkWriteEvent));
-      for (const batch of batches.toSorted((a, b) => weightOf(a) - weightOf(b))) {
+      const { bursts = [], others = [] } = Object.groupBy(batches, (batch) =>
+        batch.every(isBulkWriteEvent) ? 'bursts' : 'others',
+      );
+      const { mongo = [], redis = [] } = Object.groupBy(bursts, ([first]) => first!.database);
+      // At the start, the verdict on the newest burst in Redis must not wait for the names of older ones.
+      const most = !isAskedAgain
+        ? Infinity
+        : { unnamed: 1, named: 0, sampled: samples?.reading ? 0 : Infinity }[newest];
+      for (const batch of [...others, ...mongo, ...redis.slice(0, most)]) {
         if (stop.signal.aborted) return;
         const beganMs = clock.now();
         const found = await readEventsOfMarks(batch, { ...logs, signal: stop.signal }).catch(() => null);
@@ -94,6 +104,7 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
             restsUntilMs: clock.now() + 10 * (clock.now() - beganMs),
           });
       }
+      if (redis.length > 0 && newest === 'unnamed') newest = 'named';
     };
     const endMs = clock.now() + patienceMs;
     const waitFor = (work: Promise<void>): Promise<void> =>
@@ -102,6 +113,7 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
     // Without its names, an event may be a run's, and a burst cannot be looked up.
     const unread = (mark: DataLossEvent): NamedEvent =>
       isDuringRun(notes, mark) || isBulkWriteEvent(mark) ? { ...mark, isBeingRead: true } : mark;
+    if (newest === 'named') newest = 'sampled';
     const events = marks.flatMap((mark) => known.get(keyOf(mark))?.events ?? [unread(mark)]);
     // One slow command may have left several marks.
     const distinct = [...new Map(events.map((event) => [keyOf(event), event])).values()];

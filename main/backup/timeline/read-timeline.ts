@@ -106,7 +106,7 @@ export function createBackupTimelineReader({
     const named = await eventsOf(
       [...listed],
       { profileId, backups, oplog: byBranch, redis: history.redis, stream: history.redisSlices },
-      patienceMs,
+      { patienceMs, isAskedAgain: harmless !== undefined },
     );
     harmless?.note(
       all

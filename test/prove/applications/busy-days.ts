@@ -154,17 +154,21 @@ async function reportedLosses({ desk }: Shop): Promise<string[]> {
 
 export const playOrdinaryDay = (shop: Shop): Promise<void> =>
   withRedis(shop, async (send) => {
-    const seen = new Set<string>();
+    const [seen, periods] = [new Set<string>(), new Map<string, [number, number]>()];
     for (const [name, work] of Object.entries(ORDINARY_WORK)) {
+      const fromMs = Date.now();
       await work(send, shop);
+      periods.set(name, [fromMs, Date.now() + APART_MS]);
       for (const title of await reportedLosses(shop))
         if (seen.size < seen.add(title).size) shop.complaints.push(`false alarm after ${name}: ${title}`);
     }
     const { marks } = JSON.parse((await shop.desk.marsad('backups', 'timeline', '--json')).stdout);
     // A quiet Overview proves nothing about work that was too slow for a mark.
-    for (const family of ['page:*', 'article:*', 'code:*', 'product:product-*'])
-      if (!marks.some(({ families }: { families?: string[] }) => families?.includes(family)))
-        shop.complaints.push(`the timeline has no burst in ${family}`);
+    for (const name of ['a cache warm-up', 'an import', 'a mass expiry', 'an invalidation of a cache']) {
+      const [fromMs, toMs] = periods.get(name)!;
+      if (!marks.some(({ atMs }: { atMs: number }) => fromMs - 1000 <= atMs && atMs <= toMs))
+        shop.complaints.push(`the timeline has no burst for ${name}`);
+    }
   });
 
 export const playAccidents = (shop: Shop): Promise<void> =>
