@@ -140,7 +140,10 @@ describe('reading', () => {
       const told = await json<Fleet>('fleet');
       return told.mongo !== null && { ...told, mongo: told.mongo };
     });
-    assert.equal(keysOf(fleet), 'profile atMs tookMs problems unlisted trouble redis mongo backups openRuns');
+    assert.equal(
+      keysOf(fleet),
+      'profile atMs tookMs unreadEvents problems unlisted trouble redis mongo backups openRuns',
+    );
     assert.equal(fleet.redis.nodes.length, 6);
     assert.equal(fleet.mongo.members.length, 3);
     assert.deepEqual(fleet.trouble, { redis: null, mongo: null, backup: null });
