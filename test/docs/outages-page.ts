@@ -9,41 +9,64 @@ import { withFleetProblems } from '../../main/fleet/state.ts';
 import { wellBackups } from '../fixtures/fleet-problems.ts';
 import { loadRecordings } from '../prove/outages/recordings.ts';
 
-function lineOf(problem: Problem): string {
-  const [step] = cureStepsOf(problem);
-  const first = step
-    ? translateEngineText(step.text) + (step.runbook ? ` (\`${step.runbook.id}\`)` : '')
-    : 'None is offered.';
-  const cells = [translateEngineText(problem.title), translateEngineText(problem.cause), first].map((cell) =>
-    cell.replaceAll('|', '\\|'),
-  );
-  return `| ${cells.join(' | ')} |`;
-}
-
 /** The first problem of each recorded outage, once for each variant. */
-function tableOf(area: string): string {
+function problemsOf(area: string): readonly Problem[] {
   const problems = [...loadRecordings().values()].flatMap(({ state, look }) => {
     const groups = groupProblemsByCause(withFleetProblems(state, wellBackups, look).problems);
     return groups.find(({ problem }) => problem.area === area)?.problem ?? [];
   });
   const distinct = new Map(problems.map((problem) => [`${problem.kind} ${problem.variant}`, problem]));
-  const lines = [...distinct.values()].toSorted((a, b) => a.rank! - b.rank!).map(lineOf);
-  return ['| Problem | Evidence | First step |', '| --- | --- | --- |', ...lines].join('\n');
+  return [...distinct.values()].toSorted((a, b) => a.rank! - b.rank!);
+}
+
+function exampleOf(problem: Problem): string {
+  const [step] = cureStepsOf(problem);
+  return `> **${translateEngineText(problem.title)}**
+>
+> ${translateEngineText(problem.cause)}
+>
+> ${translateEngineText(step!.text)} (\`${step!.runbook!.id}\`)`;
+}
+
+/** Variants whose titles differ only in their addresses share a line. The Overview gives the evidence and the steps. */
+function listOf(problems: readonly Problem[]): string {
+  const groups = Map.groupBy(problems, ({ title }) => translateEngineText(title).replaceAll(/[\d.]+:\d+/g, ''));
+  const lines = [...groups.values()].map((variants) => {
+    const ids = new Set(variants.flatMap(cureStepsOf).flatMap(({ runbook }) => runbook?.id ?? []));
+    const runbooks = [...ids].map((id) => `\`${id}\``).join(', ');
+    return `- ${translateEngineText(variants[0]!.title)}${runbooks && ` (${runbooks})`}`;
+  });
+  return lines.join('\n');
 }
 
 export function outagesPage(): string {
+  const redis = problemsOf('redis');
   return `<!-- Made from main/fleet/diagnosis by \`npm run manual\`. -->
 
 # Outages: causes and cures
 
     marsad fleet
 
-The first problem names the cause. Below it are the steps of its cure, and its effects. A step is a runbook with its parameters filled in, or a
-command and its machine. Marsad plans each runbook that can run first, and says if it is not possible now. It repairs nothing by itself.
-Where the evidence fits several causes, the Overview lists these suspects, each with the command that confirms it or rules it out.
+The first problem names the cause, with its evidence and the steps of [its cure](cures.md):
 
-After a symptom, Marsad asks up to 24 servers for their own views, settings, clients and logs, as far as its user may read them. A cause must show
-twice, two seconds apart. In a split brain, backups and changes are refused.
+${exampleOf(redis.find(({ kind }) => kind === 'redis.stray-keys')!)}
+
+A step is a runbook with its parameters filled in, or a command and its machine. Marsad repairs nothing by itself. Where the evidence fits several
+causes, it lists each with the command that confirms it or rules it out.
+
+To find a cause, Marsad asks up to 24 servers for their views, settings, clients and logs. In a split brain, backups and changes are refused.
+
+## Known causes
+
+These examples were recorded on real servers, which all ran on one machine. Each names the runbooks that its cure offers, if any.
+
+### Redis
+
+${listOf(redis)}
+
+### MongoDB
+
+${listOf(problemsOf('mongo'))}
 
 ## Symptoms without a known cause
 
@@ -67,7 +90,6 @@ These checks have limits:
 
 - Servers keep no times of stalls, closed connections and Redis errors. Where these come only now and then, \`marsad fleet\` may miss them, unless a console
   with the same data folder is running. \`marsad fleet --watch\` finds them.
-- \`marsad fleet\` measures for two to four seconds if the counters show failures that no earlier call has settled, and for up to 15 after a stall.
 - Redis counts an aborted EXEC and a WAIT that times out as successes. So other writes hide WATCH contention, and of a WAIT timeout the Overview shows
   only a lagging or lost replica. Check these replies in the application.
 - Timed-out cursors show only against an earlier reading of the last hour, and only on the primary. MongoDB does not count those that end with their session.
@@ -110,16 +132,6 @@ within the last hour. It leaves out what happened while one of its runs changed 
 | --- | --- |
 | Redis | A flush; a third of the keys, and at least 1,000, deleted; a tenth of the keys lost in a restart or failover; writes beyond the replication offset at which a new primary took over. |
 | MongoDB | A drop; 1,000 documents deleted or updated in bulk, or deleted by TTL. A job that the server has often run before is left out. |
-
-## Redis
-
-The examples in both tables were recorded on real servers, which all ran on one machine.
-
-${tableOf('redis')}
-
-## MongoDB
-
-${tableOf('mongo')}
 
 ## A server that does not start
 
