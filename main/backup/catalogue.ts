@@ -76,6 +76,8 @@ export interface BackupCatalogue extends BackupSetCatalogue {
   readonly oplog: BackupSetCatalogue;
   /** Slices of Redis' replication stream, below `redis-stream`. */
   readonly stream: BackupSetCatalogue;
+  /** Where the consoles of this machine ask continuous backup to save at once. */
+  readonly awaitedWritesFile: string;
 }
 
 export interface BackupCatalogueOptions extends DeploymentOptions {
@@ -123,6 +125,7 @@ export function createBackupCatalogue(options: BackupCatalogueOptions): BackupCa
     },
     oplog: slicesIn(OPLOG_STORE_FOLDER),
     stream: slicesIn(REDIS_STREAM_STORE_FOLDER),
+    awaitedWritesFile: join(options.cacheFolder, 'awaited-writes', profile.id),
   };
 }
 

@@ -189,15 +189,16 @@ class Capture {
   }
 
   async #saveSlices(signal: AbortSignal): Promise<void> {
-    const { clock, profile, sliceEveryMs } = this.#following;
+    const { backups, clock, sliceEveryMs } = this.#following;
     const startedMs = clock.now();
     let [cutMs, awaitedMs] = [startedMs, 0];
     while (!this.#signal.aborted) {
       // The first slice is closed as soon as all shards are attached, because the first full backup waits for it.
       const isFirst = this.#savedMs <= startedMs && this.#shards.upToMs > startedMs;
       // A slice reaches only as far as the last reading of the shards.
-      if (awaitedMs !== awaitedWritesUpToMs(profile.id)) this.#events.emit('read');
-      awaitedMs = awaitedWritesUpToMs(profile.id);
+      const askedMs = await awaitedWritesUpToMs(backups);
+      if (askedMs !== awaitedMs) this.#events.emit('read');
+      awaitedMs = askedMs;
       const isAwaited = this.#savedMs < awaitedMs && awaitedMs <= this.#shards.upToMs;
       const isDue = Math.abs(clock.now() - cutMs) >= Math.min(sliceEveryMs, isAwaited ? AWAITED_SLICE_MS : Infinity);
       if (isFirst || isDue || this.#shards.unsavedBytes >= limits.streamSliceBytes) {
