@@ -3,7 +3,6 @@
 import type { ComparedSystem, Comparison, ComparisonRequest } from '../../shared/contract/compare.ts';
 import { appError } from '../kit/app-error.ts';
 import { mapConcurrently } from '../kit/at-once.ts';
-import { collectGarbageOverBudget } from '../kit/garbage.ts';
 import { Findings, type KeptKeys } from './findings.ts';
 import { compareCollections } from './mongo/compare-collections.ts';
 import { compareKeys } from './redis/compare-keys.ts';
@@ -16,7 +15,6 @@ export async function compareConnections(
   signal: AbortSignal,
   onCompared: (compared: number) => void,
 ): Promise<Comparison> {
-  using _ = collectGarbageOverBudget();
   const { what, collections, filter, otherNamespace, keys, database, otherDatabase } = request;
   const selected = { mongo: collections ?? filter ?? otherNamespace, redis: keys ?? database ?? otherDatabase };
   const all = ['mongo', 'redis'] as const;

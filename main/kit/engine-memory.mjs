@@ -4,11 +4,11 @@
 export const HEAP_GROWTH = 0.75;
 
 /**
- * The nursery is small, because a backup or restore makes much short-lived garbage, which would otherwise cost 100 MB more at its peak.
+ * The nursery holds a batch of a restore or revert while that waits for its server. In a smaller one, each batch would be copied twice and grow old.
  * The heap may grow by a fixed share. V8 would choose a tenth while few objects are made, and it counts buffers against that: a restore would go through
  * all of the heap with every few chunks. `garbage.ts` needs `gc`. The flags are set at the start, because a later change makes the cache of compiled code useless.
  */
-export const ENGINE_FLAGS = ['--max-semi-space-size=4', '--expose-gc', `--heap-growing-percent=${HEAP_GROWTH * 100}`];
+export const ENGINE_FLAGS = ['--max-semi-space-size=32', '--expose-gc', `--heap-growing-percent=${HEAP_GROWTH * 100}`];
 
 /**
  * For glibc, which would keep what large buffers leave behind for the next ones, in an arena for each thread: 80 MB more at the peak

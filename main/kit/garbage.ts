@@ -20,52 +20,6 @@ export function trackBufferBytesForGc(bytes: number): void {
   globalThis.gc?.({ type: 'minor' });
 }
 
-/** Call it when large buffers that lived long have just been let go, and other work follows that needs their room. */
-export function collectGarbageNow(): void {
-  globalThis.gc?.();
-}
-
-const BUSY_LOOK_EVERY_MS = 50;
-/** With Node itself, and with what the allocators hold back, this makes an engine of less than 300 MB. */
-const BUDGET_BYTES = 140_000_000;
-/** A smaller process has room for its garbage, and is spared the time. */
-const SMALL_PROCESS_BYTES = 260_000_000;
-/** Where little of the budget is garbage, the collections must not take most of the time. */
-const LEAST_GROWTH = 0.15;
-/** To return pages to the system takes a tenth of a second, which small work is spared. */
-const WORTH_RETURNING_BYTES = 12_000_000;
-
-/**
- * Keeps objects and buffers within a budget, until the result is disposed of. It is for work whose batches wait for a server or a file, and so
- * outlive the nursery. V8 would let 100 MB of them lie dead.
- */
-export function collectGarbageOverBudget(): Disposable {
-  const usedBytes = (): number => {
-    const { used_heap_size, external_memory } = getHeapStatistics();
-    return used_heap_size + external_memory;
-  };
-  let leastBytes = 0;
-  const timer = setInterval(() => {
-    const bytes = usedBytes();
-    leastBytes = Math.min(leastBytes, bytes);
-    if (bytes < Math.max(BUDGET_BYTES, leastBytes * (1 + LEAST_GROWTH))) return;
-    if (process.memoryUsage.rss() < SMALL_PROCESS_BYTES) return;
-    globalThis.gc?.();
-    // Another thread frees the buffers, and V8 goes on counting them until its next collection.
-    globalThis.gc?.({ type: 'minor' });
-    leastBytes = usedBytes();
-  }, BUSY_LOOK_EVERY_MS).unref();
-  const startBytes = getHeapStatistics().total_heap_size;
-  return {
-    [Symbol.dispose]() {
-      clearInterval(timer);
-      // An ordinary collection keeps the emptied pages, and the worker threads of the next work would come on top of them.
-      if (getHeapStatistics().total_heap_size > startBytes + WORTH_RETURNING_BYTES)
-        globalThis.gc?.({ type: 'major', flavor: 'last-resort' });
-    },
-  };
-}
-
 /** One round may leave more than the last. */
 const CAUTION = 1.6;
 /** V8 begins before the heap has grown as much as it may. */

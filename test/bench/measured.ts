@@ -209,7 +209,7 @@ export function speedRow({
   };
 }
 
-export const MAX_MEMORY_MB = 300;
+export const MAX_MEMORY_MB = 500;
 
 /** The most memory of any of these runs. */
 export function memoryRow(name: string, runs: readonly Measured[]): BenchRow {

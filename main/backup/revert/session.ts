@@ -16,7 +16,6 @@ import {
   replayFullShardHistories,
 } from '../scratch/replay-redis.ts';
 import type { ScratchTarget, ScratchTargets } from '../scratch/scratch-servers.ts';
-import { idleWorkerThreads } from '../workers/spare-workers.ts';
 import { ledgersOfMarks, rulesIn } from './ledger/request-ledgers.ts';
 import { planCollectionRecreate, type CollectionRecreatePlan } from './mongo/definitions.ts';
 import { createLiveDocumentAccess } from './mongo/live-documents.ts';
@@ -32,7 +31,6 @@ import type { LiveValueAccess } from './write-batch.ts';
 import { findUndoLog } from './undo/undo-log.ts';
 import { RevertWriteIndex } from './write-index.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
-import { collectGarbageOverBudget } from '../../kit/garbage.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { planMongoRevertHistory, planRedisRevertHistory } from '../recovery/revert-history.ts';
 import { mongoRevertWindow, redisRevertWindow } from './windows.ts';
@@ -88,8 +86,6 @@ export async function withRevertSession<Result>(
   use: <Value>(open: RevertSession<Value>) => Promise<Result>,
 ): Promise<Result> {
   const { backups, profile, clock, signal } = context;
-  await idleWorkerThreads.endAll();
-  using _budget = collectGarbageOverBudget();
   using index = new RevertWriteIndex(REVERT_KEY_TABLES_SQL);
   const undoOf = async <Value>(live: LiveValueAccess<Value>, runId: string): Promise<RevertChangeSet<Value>> => {
     const log = await findUndoLog(backups, { profileId: profile.id, runId, database });

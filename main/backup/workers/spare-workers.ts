@@ -24,11 +24,6 @@ function end(worker: Worker): Promise<number> {
 }
 
 export const idleWorkerThreads = {
-  /** Frees their memory now, before long work that needs none of them. */
-  async endAll(): Promise<void> {
-    await Promise.all([...spare.keys()].map(end));
-  },
-
   take(priority: ThreadPriority): Worker {
     // A thread keeps its priority for good, so the others would only hold memory.
     for (const [worker, kept] of spare) if (kept.priority !== priority) void end(worker);

@@ -2,7 +2,6 @@
 // place, which keeps the old ones. Redis keys go to the node that owns their slot now. Nothing is dropped before its replacement is verified.
 
 import { textsOf } from '../../../../shared/text.ts';
-import { collectGarbageOverBudget } from '../../../kit/garbage.ts';
 import { filesToRestore } from '../../restore/run/staging.ts';
 import { restoreTargetDatabases, type RestorePlanData } from '../../restore/plan/choice.ts';
 import { RestoreParameters } from '../../restore/plan/parameters.ts';
@@ -119,20 +118,9 @@ export const restoreJob = defineJob({
       ...(readsSet ? [recordProofStep(data)] : []),
       ...(data.fetchFrom ? [clearFetchedBackupStep(data.set, data.fetchFrom)] : []),
       ...(inPlace && !mongo.keepOld ? [dropReplacedCollectionsStep(data)] : []),
-    ].map((step) => withRestoreStepTiming(withinMemoryBudget(step), data));
+    ].map((step) => withRestoreStepTiming(step, data));
   },
 });
-
-function withinMemoryBudget(step: Step): Step {
-  if (step.kind !== 'act') return step;
-  return {
-    ...step,
-    async act(context) {
-      using _budget = collectGarbageOverBudget();
-      return await step.act(context);
-    },
-  };
-}
 
 function redisOfSet(data: RestorePlanData): RedisRestoreSteps {
   const { conflict, functions, removesNewer } = data.redis!;

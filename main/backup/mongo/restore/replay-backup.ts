@@ -4,7 +4,6 @@ import type { Wording } from '../../../../shared/text.ts';
 import { readInternalNamespaces } from '../../../servers/mongo/own-names.ts';
 import type { CollectionManifest, UnreadableNamespace } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
-import { idleWorkerThreads } from '../../workers/spare-workers.ts';
 import type { ClusterTime } from '../../../../shared/backups/moment.ts';
 import { namespaceOf, parseUserNamespace } from '../../../servers/mongo/collections/names.ts';
 import { countsAtBackup, type DocumentCounts } from '../oplog/document-counts.ts';
@@ -45,9 +44,6 @@ export interface BackupReplayResult extends OplogReplayResult, Pick<OplogSurvey,
   readonly operations: number;
 }
 
-/** With more the heap grows to its full size, and the idle workers that verified the slices should not add their memory to it. */
-const MANY_OPERATIONS = 50_000;
-
 /** Throws what `replayOplog` throws. */
 export async function replayOnBackup(options: BackupReplayOptions): Promise<BackupReplayResult> {
   const { client, set, after, upTo, loaded, databases, everyDatabase, from } = options;
@@ -63,7 +59,6 @@ export async function replayOnBackup(options: BackupReplayOptions): Promise<Back
   const isWanted = (database: string): boolean =>
     databases.includes(database) || (everyDatabase && !own.hasDatabase(database));
   await options.onSurveyed(survey, [...survey.databases].filter(isWanted));
-  if (survey.operations > MANY_OPERATIONS) await idleWorkerThreads.endAll();
 
   const excluded = excludedFromReplay(set, survey);
   let operations = from?.operations ?? 0;

@@ -7,7 +7,6 @@ import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { RedisShardManifest, type RedisManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { borrowBackupFile } from '../../set/read-file.ts';
-import { idleWorkerThreads } from '../../workers/spare-workers.ts';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
 import { DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../../servers/redis/rdb/restore-payload.ts';
@@ -58,8 +57,6 @@ export interface KeyToRestore {
 
 /** Each file takes about 20 MB of memory. This thread encodes keys about as fast as two nodes take them. */
 const FILES_AT_ONCE = 2;
-/** With more the heap grows to its full size, and the idle workers that verified the set should not add their memory to it. */
-const MANY_KEYS = 500_000;
 const REPORT_EVERY_MS = 50;
 /**
  * A chunk holds up to 200,000 small keys. Read in slices of about so many keys, their entries die young instead of filling the heap. The
@@ -123,7 +120,6 @@ export async function eachKeyToRestore(
       if (performance.now() >= reportAtMs) report();
     });
   };
-  if (inSet.shards.reduce((sum, shard) => sum + shard.keys, 0) > MANY_KEYS) await idleWorkerThreads.endAll();
   await mapConcurrently(inSet.shards, FILES_AT_ONCE, readShard, signal);
   report();
 }

@@ -1,6 +1,5 @@
 // Reads the log around some periods into a tally: the periods themselves, and five minutes on each side.
 
-import { collectGarbageOverBudget } from '../../../kit/garbage.ts';
 import {
   clusterTimeToMs,
   compareClusterTimes,
@@ -97,7 +96,6 @@ export function clockSkewOf(wallMs: number, at: ClusterTime): number {
 }
 
 export async function countOplog(source: OplogToCount, periods: readonly TimePeriod[]): Promise<CountedLog> {
-  using _budget = collectGarbageOverBudget();
   // They load the driver, which a timeline of Redis does not need.
   const [{ openOplogSlice }, { OplogReader }, { documentIdText }, writes] = await Promise.all([
     import('../../mongo/oplog/open-slice.ts'),
@@ -170,7 +168,6 @@ export interface StreamToCount extends LogSource {
 }
 
 export async function countStream(source: StreamToCount, periods: readonly TimePeriod[]): Promise<CountedLog> {
-  using _budget = collectGarbageOverBudget();
   const { backups, signal, isAsked } = source;
   const ranges = periods.map((period) => rangeAround(period, source.activity, source));
   const whole = hullOf(ranges);

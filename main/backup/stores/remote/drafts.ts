@@ -3,8 +3,6 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { collectGarbageNow } from '../../../kit/garbage.ts';
-import { sumFileSizes } from '../../set/files.ts';
 import type { Manifest } from '../../set/manifest.ts';
 import { NO_DISK_SPACE_LIMIT } from '../room.ts';
 import { backupFilesInFolder, fileSizesInFolder, type BackupFiles } from '../../set/set-files.ts';
@@ -21,9 +19,6 @@ import { completeRemoteBackup, firstMissingRemoteFile } from './complete-set.ts'
 import type { BackupDraftOptions, BackupDraft } from '../set-store.ts';
 import { unlessRefused, type RemoteStore } from './remote-store.ts';
 import type { Clock } from '../../../../shared/clock.ts';
-
-/** A larger set was uploaded in parts. */
-const LARGE_SET_BYTES = 5 * 1024 * 1024;
 
 export interface RemoteDraftsOptions {
   readonly clock: Clock;
@@ -74,8 +69,6 @@ export function createRemoteDrafts({ remote, clock, folder, removeIncomplete }: 
 
     async finish({ id, files }: Manifest, document: string): Promise<void> {
       await settle(id);
-      // The verification that follows needs the memory of the parts.
-      if (sumFileSizes(files) > LARGE_SET_BYTES) collectGarbageNow();
       await uploadLocalFiles(id, new AbortController().signal);
       const missing = await firstMissingRemoteFile(remote, id, files);
       if (missing !== null) throw incompleteBackupError(missing);

@@ -4,7 +4,6 @@
 import { limits } from '../../../../shared/limits.ts';
 import type { RedisRestorableRange } from '../../../../shared/model/redis-coverage.ts';
 import type { BurstSample } from '../../../../shared/model/timeline.ts';
-import { collectGarbageOverBudget } from '../../../kit/garbage.ts';
 import { readReplicatedCommands } from '../../redis/decoder/command-reader.ts';
 import type { LargeRdbEntry, RdbEntry } from '../../redis/rdb/rdb-reader.ts';
 import { readBaseKeys, type BaseVisitor } from '../../redis/replay/read-base.ts';
@@ -20,7 +19,6 @@ export async function sampleBursts(
   reach: RedisRestorableRange,
   bursts: readonly Burst[],
 ): Promise<readonly BurstSample[] | null> {
-  using _budget = collectGarbageOverBudget();
   const { backups, signal } = source;
   const { fromMs, toMs } = hullOf(bursts);
   const samplers = bursts.map((burst) => new BurstSampler(burst));

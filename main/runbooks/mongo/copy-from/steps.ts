@@ -24,7 +24,6 @@ import { copyCollectionFrom, type CopiedCollection } from '../../../between/mong
 import { parseFilter } from '../../../between/mongo/compare-collections.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
-import { collectGarbageOverBudget } from '../../../kit/garbage.ts';
 import { readCollectionTotals } from '../../../servers/mongo/collections/collection-totals.ts';
 import {
   readCollectionsByName,
@@ -186,7 +185,6 @@ async function copyAll(
   entries: readonly CopyEntry[],
   claim: (entry: CopyEntry) => Promise<Namespace>,
 ) {
-  using _ = collectGarbageOverBudget();
   const source = await openSource(context, data.from, 'mongo');
   if (data.left.length > 0) await context.missing('left', text('left.series', { names: data.left.join(', ') }));
   if (data.unlisted) await context.missing('unlisted', text('left.unlisted', { reason: data.unlisted }));

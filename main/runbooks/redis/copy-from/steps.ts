@@ -18,7 +18,6 @@ import { affectedKey } from '../../../inventory/affected/affected.ts';
 import { registrationsOfRun } from '../../../inventory/affected/registrations.ts';
 import { noteRegistrations } from '../../../inventory/affected/words.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
-import { collectGarbageOverBudget } from '../../../kit/garbage.ts';
 import { walkingKeys } from '../../../servers/redis/bulk/key-walk.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { compareCopyStep, openSource, type CopyComparison } from '../../copy-from/parts.ts';
@@ -119,7 +118,6 @@ const copyStep = (data: KeysCopyData): ActStep =>
     cancellable: true,
     countsEveryTry: () => true,
     async act(context) {
-      using _ = collectGarbageOverBudget();
       const total = sumOfEstimates((await surveyOf(context, data)).databases.map(({ source }) => source)).keys;
       const copy = await keysCopyOf(context, data);
       const { value: copied, covers } = await copyKeysFrom(copy, data.existing !== 'keep', (done) =>
