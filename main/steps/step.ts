@@ -58,6 +58,8 @@ export interface StepRun extends StepJournal {
    * run.
    */
   untilContinued(): Promise<void>;
+  /** It is false only in an act that `overlapsPrevious`, while that one runs. */
+  isPreviousStepDone(): boolean;
   measure(name: string, measure: RunMeasure): void;
   probe(latencyMs: number | null): void;
   /** Reports an output of the run, for example `output('set', id)`, and records it in the journal. */
@@ -122,6 +124,8 @@ export interface ActStep<Context = ServerContext> extends StepBase<Context> {
   readonly retry?: StepRetryPolicy;
   /** True if the act is resumable: it works out by itself what is left to do. It is then run once more if the servers do not show it as done. */
   readonly isResumable?: boolean;
+  /** True if the act starts together with the act before it. It is cancelled if that one fails, and its own failure lets that one finish. */
+  readonly overlapsPrevious?: boolean;
   /** True if the act works only on backup files. The harm check then does not sample the servers after it. */
   readonly touchesNoServer?: boolean;
   /**

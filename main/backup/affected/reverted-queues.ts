@@ -60,6 +60,10 @@ export interface RevertedQueue extends Queue {
 
 export const isQueueLeft = ({ verdict }: RevertedQueue): boolean => verdict !== 'merged' && verdict !== 'doubt';
 
+/** Its keys have whole jobs that no worker held, so it is merged whatever clients write to it meanwhile. */
+export const hasLastingVerdict = ({ isLinked, oneKey, mayHaveHeld }: SurveyedQueue): boolean =>
+  !isLinked && oneKey === undefined && !mayHaveHeld;
+
 export async function* commandsOf({ backups, point, signal }: Source): AsyncGenerator<readonly ReplicatedCommand[]> {
   const set = await backups.open(point.setId, { signal });
   const starts = point.shards.map(async (shard) => {

@@ -42,7 +42,7 @@ export interface RevertOptions {
   readonly batchSize: number;
   familyOf(subject: Pick<RevertSubject<unknown>, 'container' | 'id'>): string;
   /** Awaited before each batch: the rate limit, a pause, a cancel. */
-  beforeBatch(size: number, done: number): Promise<void>;
+  beforeBatch(subjects: LazyList<RevertSubject<unknown>>, done: number): Promise<void>;
   onCheckpoint(checkpoint: RevertCheckpoint): Promise<void>;
   /** Asked at the end. If so, every written value is read again. */
   readonly mayHaveLostWrites?: (() => Promise<boolean>) | undefined;
@@ -99,7 +99,7 @@ export async function revertChangeSet<Value>(
     if (rows.length > 0) await log.saveConflicts((conflictPages += 1), rows);
   };
   const settle = async (subjects: LazyList<RevertSubject<Value>>, onWrite?: () => void): Promise<void> => {
-    await options.beforeBatch(subjects.length, done);
+    await options.beforeBatch(subjects, done);
     const { restored, settled } = await writeRevertBatch(subjects, { ...work, onWrite });
     for (let index = 0; index < restored.length; index += 1) {
       const subject = restored.at(index)!;

@@ -22,9 +22,12 @@ import { noteRegistrations } from '../../inventory/affected/words.ts';
 import { retry } from '../../../shared/errors/retry.ts';
 
 const SUMMARY_AHEAD_MS = 3000;
+const LOOK_EVERY_MS = 50;
 
 interface RevertRunRequest extends Omit<RevertSessionOptions, 'isRun'> {
   readonly windowGroups?: readonly TakenGroup[] | undefined;
+  /** False while the same run reverts the documents. The keys may then come back already, but no queue. */
+  isMongoDone(): boolean;
 }
 
 interface RevertObserver {
@@ -46,6 +49,7 @@ interface RevertResult {
 export const REVERTED_QUEUES = journalKey<readonly RevertedQueue[]>('redis-queues');
 
 const sizeKey = (database: TimelineDatabaseKind) => journalKey<number>(`${database}-size`);
+const beganKey = (database: TimelineDatabaseKind) => journalKey<number>(`${database}-began`);
 
 /** By the journal, so the batch that was being written counts as left. Null if the run has not counted them yet. */
 export function leftToRevert(
@@ -57,27 +61,38 @@ export function leftToRevert(
   return all === undefined ? null : { left: all - done + counts.refused, all };
 }
 
-export function runRevert(
+export async function runRevert(
   context: RunContext,
   request: RevertRunRequest,
   ledgers: readonly RevertLedger[],
   observer: RevertObserver,
 ): Promise<RevertResult> {
-  const { asked, database } = request;
+  const { asked, database, isMongoDone } = request;
   const own = ledgers.filter((ledger) => ledger.database === database);
   const queues = database === 'redis' ? context.recorded(REVERTED_QUEUES) : undefined;
-  return withRevertSession(context, { ...request, queues, isRun: true }, async (open) => {
+  const result = await withRevertSession(context, { ...request, queues, isRun: true }, async (open) => {
     requireNamedWrites(asked, own, open.mistake.selectedWrites ?? 0);
+    // The documents may take an hour, and such a queue must be judged just before it is written.
+    if (!open.hasLastingVerdicts && !isMongoDone()) return null;
+    // A revert that MongoDB refuses changes no key, and both undo logs must lie in the store of the first.
+    await untilOtherStep(context, () => isMongoDone() || context.recorded(beganKey('mongo')) !== undefined);
     if (open.queues?.length) await context.record(REVERTED_QUEUES, open.queues);
-    const result = await apply(context, request, own, open, observer);
+    const applied = await apply(context, request, own, open, observer);
     await noteRegistrations(context, open.registrations);
-    return result;
+    return applied;
   });
+  await untilOtherStep(context, isMongoDone);
+  return result ?? runRevert(context, request, ledgers, observer);
+}
+
+/** It needs no deadline, because the engine cancels this step if the other fails. */
+async function untilOtherStep({ clock, signal }: RunContext, isReady: () => boolean): Promise<void> {
+  while (!isReady()) await clock.sleep(LOOK_EVERY_MS, signal);
 }
 
 async function apply<Value>(
   context: RunContext,
-  { asked, database, rules, windowGroups = [] }: RevertRunRequest,
+  { asked, database, rules, windowGroups = [], isMongoDone }: RevertRunRequest,
   ledgers: readonly RevertLedger[],
   open: RevertSession<Value>,
   observer: RevertObserver,
@@ -105,7 +120,7 @@ async function apply<Value>(
 
   observer.onWriting();
   const pace = createRateLimiter({ bytesPerSecond: rate ?? null, untilContinued: context.untilContinued });
-  const [began, reached] = [journalKey<number>(`${database}-began`), journalKey<RevertCheckpoint>(database)];
+  const [began, reached] = [beganKey(database), journalKey<RevertCheckpoint>(database)];
   // The oplog has the primary's times, and the saved stream of Redis has those of `context.clock`.
   const aheadMs = database === 'mongo' ? (await primaryTimeMs(context)) - context.clock.now() : 0;
   const now = (): number => context.clock.now() + aheadMs;
@@ -124,9 +139,11 @@ async function apply<Value>(
     oldWins: conflict === 'old',
     from: context.recorded(reached) ?? INITIAL_REVERT_CHECKPOINT,
     batchSize: Math.ceil((rate ?? Infinity) / 4),
-    async beforeBatch(size, done) {
+    async beforeBatch(subjects, done) {
       context.progress({ done, total: mistake.size, unit: database === 'mongo' ? 'documents' : 'keys', detail: null });
-      await pace.take(size, signal);
+      // A worker takes a job at once, and then needs its document.
+      if (subjects.at(0)!.number > (mistake.firstPartSize ?? 0)) await untilOtherStep(context, isMongoDone);
+      await pace.take(subjects.length, signal);
       // An undo and the timeline tell the revert's writes from those of clients by this period, also if the run never ends.
       if (now() < summaryToMs - SUMMARY_AHEAD_MS / 2) return;
       summaryToMs = now() + SUMMARY_AHEAD_MS;

@@ -41,6 +41,7 @@ import { definitionLabel } from '../redis/definitions/definition.ts';
 import type { RedisInventory } from '../redis/definitions/in-backup.ts';
 import { amendRevert } from '../affected/reverted-collections.ts';
 import {
+  hasLastingVerdict,
   judgeRevertedQueues,
   leavingQueues,
   queuesOfChangeSet,
@@ -61,6 +62,8 @@ export interface RevertSession<Value> {
   readonly lost?: RedisInventory;
   /** The queues of Redis that it reaches. */
   readonly queues?: readonly RevertedQueue[];
+  /** No later write of a client can change what was decided about these queues. */
+  readonly hasLastingVerdicts?: boolean;
   /** It learns which of them are left out while the values are read. */
   readonly registrations?: Registrations | undefined;
   /** Some of it is found only while the values are read. */
@@ -141,6 +144,7 @@ export async function withRevertSession<Result>(
       definitions: [],
       lost,
       queues,
+      hasLastingVerdicts: found.every(hasLastingVerdict),
       registrations,
       skipped: () => [...left, ...inexact, ...mistake.skipped, ...live.skipped()],
     });
@@ -200,7 +204,7 @@ export async function installedMongoVersion(scratch: ScratchTargets): Promise<st
 
 /** Nobody should have to install a server in the middle of an incident, so without one the primary evaluates the queries. */
 export async function withTemporaryMongo<Result>(
-  { scratch, mongo, signal }: ReplayContext,
+  { scratch, mongo, signal, runId }: ReplayContext,
   onWaiting: () => void,
   use: (server: TemporaryMongo) => Promise<Result>,
 ): Promise<Result> {
@@ -209,7 +213,7 @@ export async function withTemporaryMongo<Result>(
   const server: TemporaryMongo = async (work, options) => {
     const isInstalled = (await (version ??= installedMongoVersion(scratch))) !== null;
     if (!isInstalled && !options?.stores) return retry(() => work(mongo!.client()), afterTransientError(signal));
-    const target = await (opening ??= scratch.open({ mongo: true, redis: false, signal, onWaiting }));
+    const target = await (opening ??= scratch.open({ mongo: true, redis: false, runId, signal, onWaiting }));
     return withMongoErrors(errorPart('server.temporary'), () => work(target.mongo!.client()));
   };
   try {

@@ -164,8 +164,8 @@ async function onReplayer<Result>(
   reported: Partial<Pick<OpenScratchOptions, 'onWaiting' | 'onFolder'>> = {},
 ): Promise<Result> {
   if (spare !== undefined) return withReplayServer(context, spare, redisProgram, use, reported.onFolder);
-  const { scratch, signal } = context;
-  const kinds = { redis: true, mongo: false, allowsDebug: true };
+  const { scratch, signal, runId } = context;
+  const kinds = { redis: true, mongo: false, allowsDebug: true, runId };
   const target = await scratch.open({ ...kinds, redisProgram, signal, onWaiting: () => undefined, ...reported });
   try {
     return await use(target.redis!);

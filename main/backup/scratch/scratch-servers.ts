@@ -35,6 +35,8 @@ export interface OpenScratchOptions extends ScratchServerKinds {
   readonly signal: AbortSignal;
   /** Called if another console of this machine has its servers running, and this one has to wait. */
   readonly onWaiting: () => void;
+  /** The servers of one run share a turn, because one of its steps may hold its server while it waits for another. */
+  readonly runId?: string | undefined;
   /** For background work: the servers run at low priority, and this is called when somebody else waits for the turn. */
   readonly onWanted?: () => void;
   /** Called before the servers are ready, with a private folder that goes with them, even if this console is killed. */

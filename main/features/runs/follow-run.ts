@@ -143,6 +143,7 @@ function createStepTeller(
       );
     toldOutage = what;
     const titles = new Map(plan.steps.map(({ id, title }) => [id, escapeMessageForTerminal(say(title))]));
+    const running: string[] = [];
     for (const step of Object.values(steps).sort((a, b) => a.index - b.index)) {
       const title = titles.get(step.id) ?? step.id;
       const status = shownStepStatus(step);
@@ -160,9 +161,10 @@ function createStepTeller(
       if (step.status === 'running' && step.id !== waitingFor && !outage) {
         // The reading of a running step says what it waits for.
         const waitsFor = step.reading === null ? '' : `  ${escapeMessageForTerminal(say(step.reading))}`;
-        printer.progress(`${statusWord('running')}  ${title}${formatRunProgress(step.progress, say) || waitsFor}`);
+        running.push(`${title}${formatRunProgress(step.progress, say) || waitsFor}`);
       }
     }
+    if (running.length > 0) printer.progress(`${statusWord('running')}  ${running.join(' · ')}`);
   };
 }
 

@@ -1,5 +1,5 @@
 // Starts empty servers for a drill or a replay and throws them away afterwards. They listen on loopback only. A supervisor process ends them with the
-// console, however that ends. Only one pair runs at a time on this machine.
+// console, however that ends. Only one run or preview has them at a time on this machine.
 
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, stat, statfs, writeFile } from 'node:fs/promises';
@@ -45,6 +45,31 @@ export function createScratchTargets({
     if (!cause.syscall) throw cause;
     throw appError('denied', 'backup.temporary-folder-unusable', { folder, code: cause.code! }, { cause });
   };
+
+  const turns = new Map<
+    string,
+    { readonly lock: ReturnType<typeof waitForTurn>; taken: Promise<void>; users: number }
+  >();
+
+  function joinTurn(options: OpenScratchOptions): { readonly taken: Promise<void>; release(): Promise<void> } {
+    const { runId = randomUUID() } = options;
+    if (!turns.has(runId)) {
+      const lock = waitForTurn(folder, clock, options).catch(explainFileError);
+      turns.set(runId, { lock, taken: lock.then(() => removeLeftovers(folder)), users: 0 });
+    }
+    const turn = turns.get(runId)!;
+    turn.users += 1;
+    let releasing: Promise<void> | undefined;
+    const leave = async (): Promise<void> => {
+      if ((turn.users -= 1) > 0) return;
+      turns.delete(runId);
+      await turn.lock.then(
+        (unlock) => unlock(),
+        () => undefined, // `taken` has thrown it
+      );
+    };
+    return { taken: turn.taken, release: () => (releasing ??= leave()) };
+  }
 
   async function start({
     redis,
@@ -98,9 +123,9 @@ export function createScratchTargets({
       return { diskBytes: bavail * bsize, memoryBytes: process.availableMemory() };
     },
     async open(options) {
-      const release = await waitForTurn(folder, clock, options).catch(explainFileError);
+      const { taken, release } = joinTurn(options);
       try {
-        await removeLeftovers(folder);
+        await taken;
         const target = await start(options);
         const closed = new AbortController();
         if (options.onWanted) untilWanted(folder, clock, closed.signal).then(options.onWanted, () => undefined);

@@ -21,6 +21,7 @@ import type { ActStep, CheckStep, Step } from './runbook.ts';
 import type { ChangeEstimate } from '../../steps/step.ts';
 import {
   createStepContext,
+  isStepDone,
   NEVER_ABORTED_SIGNAL,
   rejectJournalWrite,
   toRunError,
@@ -74,18 +75,19 @@ async function runChecked(
   outages: OutageWatch,
 ): Promise<RunOutcome> {
   const { signal, view } = execution;
-  let running: Step | null = null;
+  let started: readonly Step[] = [];
+  const unfinished = (steps: readonly Step[]): Step[] => steps.filter((step) => !isStepDone(execution, step));
   try {
     const applications = watchReturns(execution);
-    for (const group of groupsOf(execution.steps.filter((step) => !isDone(execution, step)))) {
+    for (const group of groupsOf(unfinished(execution.steps))) {
       await execution.untilContinued(signal);
-      if (Array.isArray(group)) await outages.outlast(() => runChecks(execution, group));
+      const [first] = group as [Step];
+      if (group.every(isPlainCheck)) await outages.outlast(() => runChecks(execution, group));
       else {
-        await Promise.all([harm.before(group, signal), applications.before()]);
-        running = group;
-        const run = () => runStep(group.kind === 'act' ? stoppable : execution, group);
-        await (group.kind === 'manual' ? run() : outages.outlast(run));
-        running = null;
+        await Promise.all([harm.before(first, signal), applications.before()]);
+        started = group;
+        const run = () => runOverlapping(first.kind === 'act' ? stoppable : execution, unfinished(group));
+        await (first.kind === 'manual' ? run() : outages.outlast(run));
       }
     }
     // Every step is done, so harm found now causes no rollback. The operator decides whether to keep the change.
@@ -111,11 +113,13 @@ async function runChecked(
     return { status: judgeRun(view.record().state).status, error: null, ...(conclusion && { conclusion }) };
   } catch (thrown) {
     const cancelled = isCancelledBy(signal, thrown);
+    const [running = null, ...overlapping] = unfinished(started);
     const error = outages.interruption() ?? runFailureCause(execution, thrown);
     const interrupted = interruptionOf(execution, outages, running, error);
     if (interrupted !== null) return interrupted;
     harm.close(); // the harm check must not report the rollback's own changes
     if (running !== null) await writeFailure(execution, running, cancelled).catch(execution.report);
+    for (const step of overlapping) await writeFailure(execution, step, true).catch(execution.report);
     const leftovers = await cleanUp(execution, outages);
     if (leftovers === null) return { status: 'interrupted', error: outages.interruption()!.toData() };
     if (cancelled && leftovers.length === 0 && running?.kind === 'act' && running.whenCancelled) {
@@ -149,21 +153,29 @@ function conclusionOf({ runbook, view, report }: RunExecutionContext): RunConclu
   }
 }
 
-function isDone({ view }: RunExecutionContext, { id }: Step): boolean {
-  const status = view.record().state.steps[id]?.status;
-  return status === 'done' || status === 'skipped';
-}
+const isPlainCheck = (step: Step): step is CheckStep => step.kind === 'check' && !step.when;
+const isPlainAct = (step: Step): step is ActStep => step.kind === 'act' && !step.when;
 
-/** Groups neighbouring checks, which are read together. A check with a condition stays alone. */
-function groupsOf(steps: readonly Step[]): (Step | CheckStep[])[] {
-  const groups: (Step | CheckStep[])[] = [];
-  for (const step of steps) {
-    const last = groups.at(-1);
-    if (step.kind !== 'check' || step.when) groups.push(step);
-    else if (Array.isArray(last)) last.push(step);
+/** Groups the steps that run together: neighbouring checks, and acts that overlap. A step with a condition stays alone. */
+function groupsOf(steps: readonly Step[]): Step[][] {
+  const groups: Step[][] = [];
+  for (const [index, step] of steps.entries()) {
+    const pair = steps.slice(Math.max(0, index - 1), index + 1);
+    const joins = pair.every(isPlainCheck) || (pair.every(isPlainAct) && isPlainAct(step) && step.overlapsPrevious);
+    if (index > 0 && joins) groups.at(-1)!.push(step);
     else groups.push([step]);
   }
   return groups;
+}
+
+/** Waits until all steps have ended, and throws the error of the first in their order. */
+async function runOverlapping(execution: RunExecutionContext, [step, ...later]: readonly Step[]): Promise<void> {
+  if (later.length === 0) return step && runStep(execution, step);
+  const failed = new AbortController();
+  const own = runStep(execution, step!);
+  own.catch(() => failed.abort(appError('cancelled', 'runbook.run-cancelled')));
+  const others = runOverlapping({ ...execution, signal: AbortSignal.any([execution.signal, failed.signal]) }, later);
+  for (const ended of await Promise.allSettled([own, others])) if (ended.status === 'rejected') throw ended.reason;
 }
 
 /** Writes the result of the step that was running. A cancelled act may still have taken effect, so the servers are read first. */

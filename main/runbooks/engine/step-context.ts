@@ -56,6 +56,11 @@ export function createStepContext(parts: ContextParts, { id }: Step, signal: Abo
     note: (reading) => view.note(id, reading),
     progress: (reported) => view.progress(id, meter(reported, clock.now())),
     untilContinued: () => untilContinued(signal),
+    isPreviousStepDone() {
+      const { steps } = view.record().state.plan;
+      const previous = steps[steps.findIndex((step) => step.id === id) - 1];
+      return previous === undefined || isStepDone(parts, previous);
+    },
     measure: (name, measure) => view.measure(name, measure),
     probe: (latencyMs) => view.probe([machineNowMs(clock) - run.startedMs, latencyMs]),
     ...stepJournalOver(
@@ -69,6 +74,11 @@ export function createStepContext(parts: ContextParts, { id }: Step, signal: Abo
     missing: (name, what) => write({ type: 'missing', name, what }),
     answerOf: (stepId) => view.record().state.steps[stepId]?.answer?.value ?? null,
   };
+}
+
+export function isStepDone({ view }: Pick<RunExecutionContext, 'view'>, { id }: Pick<Step, 'id'>): boolean {
+  const status = view.record().state.steps[id]?.status;
+  return status === 'done' || status === 'skipped';
 }
 
 /** For steps that are only observed: they may read the journal, and nothing more. */

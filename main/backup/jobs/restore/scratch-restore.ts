@@ -54,6 +54,7 @@ function stepContext(context: JobContext, progress: StepContext['progress']): St
     note: () => undefined,
     progress,
     untilContinued: async () => context.signal.throwIfAborted(),
+    isPreviousStepDone: () => true,
     measure: () => undefined,
     probe: () => undefined,
     ...journalInMemory(new Map()),

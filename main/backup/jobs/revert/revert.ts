@@ -115,6 +115,13 @@ function checksOf({ asked, databases, mongoDatabases }: RevertPlanData): readonl
   ];
 }
 
+/** Any other revert may empty a cache, which clients would fill again from the documents that are still wrong. */
+function onlyBringsKeysBack({ ledgers = [] }: RevertPlanData): boolean {
+  const groups = ledgers.flatMap((ledger) => (ledger.database === 'redis' ? ledger.groups : []));
+  const taken = groups.filter(({ verdict }) => verdict === 'taken');
+  return taken.length > 0 && taken.every(({ kind }) => kind === 'drop' || kind === 'delete');
+}
+
 function revertIn(database: TimelineDatabaseKind, data: RevertPlanData): ActStep {
   const { asked, databases } = data;
   const ledgersOf = async (context: StepContext) => data.ledgers ?? (await ledgersOfMarks(context, asked, databases));
@@ -124,6 +131,7 @@ function revertIn(database: TimelineDatabaseKind, data: RevertPlanData): ActStep
     rules: rulesIn(await ledgersOf(context), database),
     windowGroups: data.windowGroups?.[database],
     onWaiting: () => context.note(text('waiting')),
+    isMongoDone: context.isPreviousStepDone,
   });
   return journalledAct(`${database}-reverted`, {
     id: `revert-${database}`,
@@ -131,6 +139,7 @@ function revertIn(database: TimelineDatabaseKind, data: RevertPlanData): ActStep
     commands: COMMANDS[database].map((command) => ({ where: DATABASE_KIND_LABELS[database], command })),
     cancellable: true,
     isResumable: true,
+    overlapsPrevious: database !== databases[0] && onlyBringsKeysBack(data),
     countsEveryTry: () => true,
     cleanUpTitle: text('cleanUp'),
     cleanUp: (context) =>
