@@ -12,9 +12,10 @@ import { tlsOptionsFor } from '../connect/tls-files.ts';
 import { followClocksMs, shiftedClock } from '../connect/server-clock.ts';
 import { openRawSocket } from '../connect/endpoint.ts';
 import { readOnlySessionError, splitError } from '../connect/server-error.ts';
+import { clocksAheadMsOf } from './clock.ts';
 import { createRedisViewReader } from './health/read-views.ts';
 import { UnlistedSeeds } from './health/unlisted-seeds.ts';
-import { planningRedisAccess } from './planning-access.ts';
+import { planningRedisAccess, type SharedPipelines } from './planning-access.ts';
 import { openLeaseConnection, parseNamedClients } from './wire/lease-connection.ts';
 import { openRedisCommandPipe } from './wire/command-pipe.ts';
 import { subscribeKeyspaceEvents } from './wire/event-listener.ts';
@@ -166,6 +167,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
           ...found,
           hints: [...(found.hints ?? []), ...traffic.hints(nodes)],
           tallies: redisTallies(nodes, poller.answerOf),
+          clocksAheadMs: clocksAheadMsOf(nodes, poller.answerOf),
           summary: {
             ...summary,
             ...report,
@@ -218,6 +220,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
 
   let watchers: NodeCommandConnections;
   const unanswered = new UnansweredRedisChanges();
+  let lastPlanned: SharedPipelines = new Map();
 
   /** Also for a run on the connections of the session: they are open already, and a run may watch every node of a cluster. */
   async function viewOf(
@@ -346,13 +349,15 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
         return other === database ? this : (siblings.get(other) ?? accessOf(run, other, siblings));
       },
       forRun: (options) => accessOf(options),
-      // A failure to connect shows again when the connection is used.
       forPlanning: () =>
-        planningRedisAccess(
-          access,
-          session.inDatabase(database),
-          (nodeId) => void connect(nodeId).catch(() => undefined),
-        ),
+        planningRedisAccess({
+          own: access,
+          session: session.inDatabase(database),
+          // A failure to connect shows again when the connection is used.
+          onNode: (nodeId) => void connect(nodeId).catch(() => undefined),
+          // A run makes the last plan again.
+          pipelines: run ? new Map(lastPlanned) : (lastPlanned = new Map()),
+        }),
       leases: {
         nodeIds,
         voterIds,

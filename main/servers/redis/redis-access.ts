@@ -32,6 +32,8 @@ export interface RedisReading {
   readonly hints?: readonly Hint[];
   readonly tallies?: readonly DataTally[];
   readonly users?: AclUsersOfNodes;
+  /** How far the clock of each node that has just told its time is ahead of this machine's. */
+  readonly clocksAheadMs?: Readonly<Record<string, number>>;
 }
 
 /** Name and arguments. */
@@ -163,6 +165,8 @@ export interface RedisCommandOptions {
   readonly signal?: AbortSignal;
   /** Default 5000. */
   readonly timeoutMs?: number;
+  /** The caller compares nothing with an earlier reply or reading. Within a plan, such callers share one. */
+  readonly mayShare?: boolean;
 }
 
 /**
@@ -206,8 +210,6 @@ export interface RedisAccess {
       readonly isExact?: boolean;
       readonly maxAgeMs?: number;
       readonly allowsSplit?: boolean;
-      /** The caller looks for nodes, and compares nothing with an earlier reading. Within a plan, such callers share one. */
-      readonly mayShare?: boolean;
     },
   ): Promise<RedisReading>;
   /** Dates backups and saved writes. It is this machine's clock, unless the readings show that one to be off from all nodes. */

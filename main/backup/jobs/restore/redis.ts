@@ -10,7 +10,7 @@ import {
 } from '../../redis/restore/compare-keys.ts';
 import { eachKeyNotInBackup } from '../../redis/restore/newer-keys.ts';
 import { readFunctionLibraries, loadFunctionLibraries } from '../../redis/restore/functions.ts';
-import { restoreKeys, type UnrestoredKeys } from '../../redis/restore/restore-keys.ts';
+import { openRestoreWriter, restoreKeys, type UnrestoredKeys } from '../../redis/restore/restore-keys.ts';
 import { countRestoredSince, readRestoreCounters, type RestoreCounters } from '../../redis/restore/restore-counters.ts';
 import { evictedKeysByNode } from '../../redis/restore/room-for-keys.ts';
 import { readPersistenceModes, saveRdbSnapshot } from '../../redis/restore/target.ts';
@@ -89,17 +89,18 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
       const policy = wasBegun && conflict === 'fail' ? 'skip' : conflict;
       const redis = context.redis!;
       const whole = await decideQueues(context, data);
-      const [evicted, counters, options] = await Promise.all([
+      const [evicted, counters, options, writer] = await Promise.all([
         context.recorded(EVICTED) === undefined ? evictedKeysByNode(redis) : undefined,
         !wasBegun && conflict !== 'replace' ? readRestoreCounters(redis) : undefined,
         keyRestoreOptions(context, data),
+        openRestoreWriter({ redis, clock: context.clock, signal: context.signal }, data.redis!.whenFull === 'go-on'),
       ]);
       if (evicted !== undefined) await context.record(EVICTED, evicted);
       if (counters !== undefined) await context.record(COUNTERS, counters);
       let isRepeated = wasBegun;
       const { expired, left, removed, mayHaveSkippedOwn, ...replied } = await restoreKeys({
         ...options,
-        mayEvict: data.redis!.whenFull === 'go-on',
+        writer,
         whole,
         conflict: policy,
         onAgain() {

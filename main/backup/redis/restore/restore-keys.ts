@@ -4,7 +4,7 @@
 import { buffer } from 'node:stream/consumers';
 import type { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { writingKeys } from '../../../servers/redis/bulk/key-writer.ts';
+import { KeyWriter, type KeyWriterOptions } from '../../../servers/redis/bulk/key-writer.ts';
 import type { KeyWrites } from '../../../servers/redis/bulk/key-writes.ts';
 import {
   countRemoved,
@@ -48,17 +48,24 @@ export interface RestoreKeysOptions extends KeyRestoreContext {
   readonly whole?: WholeQueues;
   /** The operator has accepted that a full server evicts keys. */
   readonly mayEvict?: boolean;
+  /** Of `openRestoreWriter`, for a caller that opens it beside its own readings. */
+  readonly writer?: KeyWriter;
   /** A node went away or was replaced, so all keys are sent once more. */
   readonly onAgain: () => void;
 }
 
 const MODULE_ID_BYTES = 9;
 
+export function openRestoreWriter(options: KeyWriterOptions, mayEvict = false): Promise<KeyWriter> {
+  return KeyWriter.open({ ...options, fills: mayEvict ? 'beyond-limit' : 'up-to-limit' });
+}
+
 /** The counts are those of the first round, because a later one finds its own keys. */
 export async function restoreKeys(options: RestoreKeysOptions): Promise<RestoredKeys> {
   const { conflict, mayEvict, onAgain } = options;
   let first: RestoredKeys | undefined;
-  return writingKeys({ ...options, fills: mayEvict ? 'beyond-limit' : 'up-to-limit' }, async (writes) => {
+  const writer = options.writer ?? (await openRestoreWriter(options, mayEvict));
+  return writer.write(async (writes) => {
     if (!first) return (first = await restoreOnce(options, writes));
     onAgain();
     const { left } = await restoreOnce({ ...options, conflict: conflict === 'replace' ? 'replace' : 'skip' }, writes);

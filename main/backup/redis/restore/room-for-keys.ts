@@ -40,7 +40,9 @@ async function readInfo(
   node: string,
   ...section: readonly string[]
 ): Promise<ReturnType<typeof parseInfo>> {
-  return parseInfo(String(await redis.command(node, ['INFO', ...section]).catch(nullIfCommandRefused)));
+  return parseInfo(
+    String(await redis.command(node, ['INFO', ...section], { mayShare: true }).catch(nullIfCommandRefused)),
+  );
 }
 
 /** Returns the count of each primary that tells it. */

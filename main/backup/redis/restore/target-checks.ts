@@ -24,7 +24,9 @@ export function whyNotOwnPrimary({ nodes }: RedisReading, seeds: readonly string
 export async function whyRedisTakesNoWrites(redis: RedisAccess): Promise<AppError | null> {
   const [{ nodes }, primaries] = await Promise.all([readRedisWithRetry(redis), primariesOf(redis)]);
   const asked = primaries.length > 0 ? primaries : Object.values(nodes);
-  const replies = await Promise.all(asked.map(({ id }) => redis.command(id, ['INFO']).catch(() => '')));
+  const replies = await Promise.all(
+    asked.map(({ id }) => redis.command(id, ['INFO'], { mayShare: true }).catch(() => '')),
+  );
   for (const [index, { host, port }] of asked.entries()) {
     const info = parseInfo(String(replies[index]));
     const where = formatAddress({ host, port });

@@ -32,11 +32,11 @@ export interface NodePersistenceMode {
 export async function readPersistenceModes(redis: RedisAccess): Promise<readonly NodePersistenceMode[]> {
   return Promise.all(
     (await primariesOf(redis)).map(async (node) => {
-      const info = parseInfo(String(await redis.command(node.id, ['INFO', 'persistence'])));
+      const info = parseInfo(String(await redis.command(node.id, ['INFO', 'persistence'], { mayShare: true })));
       const isFailing = info.get('aof_last_write_status') === 'err';
       const reportsSaves = info.has('rdb_bgsave_in_progress');
       if (info.get('aof_enabled') === '1') return { node, keeps: 'file' as const, isFailing, reportsSaves };
-      const reply = await redis.command(node.id, ['CONFIG', 'GET', 'save']).catch(() => null);
+      const reply = await redis.command(node.id, ['CONFIG', 'GET', 'save'], { mayShare: true }).catch(() => null);
       const save = Array.isArray(reply) && reply.length === 2 ? String(reply[1]) : null;
       const keeps = save === null ? 'unknown' : save === '' ? 'nothing' : 'snapshots';
       return { node, keeps, isFailing: false, reportsSaves } as const;

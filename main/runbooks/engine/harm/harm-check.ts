@@ -164,6 +164,8 @@ export function startHarmCheck({
   return {
     async before(step, signal) {
       if (step.kind === 'check' || step.kind === 'verify') return;
+      // The baseline is read beside the first acts, for as long as they touch no server.
+      if (previousAct === null && step.kind === 'act' && step.touchesNoServer) return;
       await unlessAborted(signal, opening);
       const isUnforeseeable = previousAct?.outside === true || previousAct?.kind === 'manual';
       if (isUnforeseeable || isUndecided()) await decide(isUnforeseeable ? AFTER_COMMAND_MS : 0, signal);

@@ -18,6 +18,8 @@ const RDB_VERSIONS = {
   Valkey: { '9.0': 80, '7.2': 11 },
 } as const;
 
+const SHARED = { mayShare: true } as const;
+
 const primaryIds = async (redis: RedisAccess): Promise<readonly string[]> =>
   (await primariesOf(redis)).map(({ id }) => id);
 
@@ -27,7 +29,7 @@ export async function readTargetRdbFormat(
   nodes?: readonly string[],
 ): Promise<TargetRdbFormat | null> {
   const infos = await Promise.all(
-    (nodes ?? (await primaryIds(redis))).map((id) => redis.pipeline(id, [['INFO', 'server']])),
+    (nodes ?? (await primaryIds(redis))).map((id) => redis.pipeline(id, [['INFO', 'server']], SHARED)),
   );
   const known = infos.flatMap(([info]) => rdbFormatFromInfo(parseInfo(String(info))) ?? []);
   return known.sort((a, b) => a.rdbVersion - b.rdbVersion)[0] ?? null;
@@ -66,7 +68,9 @@ export interface SizeLimits {
 export async function readSizeLimits(redis: RedisAccess, nodes?: readonly string[]): Promise<SizeLimits> {
   const names = Object.keys(SIZE_SETTINGS) as SizeSetting[];
   const commands = names.map((name) => ['CONFIG', 'GET', name]);
-  const ofNodes = await Promise.all((nodes ?? (await primaryIds(redis))).map((id) => redis.pipeline(id, commands)));
+  const ofNodes = await Promise.all(
+    (nodes ?? (await primaryIds(redis))).map((id) => redis.pipeline(id, commands, SHARED)),
+  );
   const valueOf = (reply: unknown): number | null =>
     Array.isArray(reply) && reply.length === 2 ? Number(String(reply[1])) : null;
   const [bulk, query] = names.map((name, at) =>
@@ -107,11 +111,12 @@ export async function deniedRestoreCommands(
 ): Promise<readonly string[]> {
   const commands = [...RESTORING, ...more];
   const ofNodes = (await primaryIds(redis)).map(async (id) => {
-    const [user] = await redis.pipeline(id, [['ACL', 'WHOAMI']]);
+    const [user] = await redis.pipeline(id, [['ACL', 'WHOAMI']], SHARED);
     if (!Buffer.isBuffer(user)) return [];
     const replies = await redis.pipeline(
       id,
       commands.map((command) => ['ACL', 'DRYRUN', user, ...command]),
+      SHARED,
     );
     return commands.filter((_, index) => Buffer.isBuffer(replies[index]) && / command$/.test(String(replies[index])));
   });

@@ -64,7 +64,9 @@ export function sumByDatabase(counts: readonly DatabaseKeyCount[]): readonly Dat
 
 /** How many databases a node has, or null if the user may not ask. Of cluster nodes, only those of Valkey 9 have more than one. */
 export async function databaseCount(redis: RedisAccess, nodeId: string, isCluster: boolean): Promise<number | null> {
-  const [reply] = await redis.pipeline(nodeId, [['CONFIG', 'GET', isCluster ? 'cluster-databases' : 'databases']]);
+  const [reply] = await redis.pipeline(nodeId, [['CONFIG', 'GET', isCluster ? 'cluster-databases' : 'databases']], {
+    mayShare: true,
+  });
   if (Array.isArray(reply) && reply.length === 2) return Number(String(reply[1]));
   if (!isCluster) return null;
   if (Array.isArray(reply)) return 1;

@@ -85,6 +85,7 @@ export function openNodeConnection(
   const { clock, safety, minTimeoutMs = 0 } = settings;
   const isProxy = (): boolean => settings.proxies?.has(endpoint) ?? false;
   let opening: Promise<Redis> | undefined;
+  let naming: Promise<unknown> | undefined;
   let client: Redis | undefined;
   let clientId: unknown;
   let isClosed = false;
@@ -115,9 +116,7 @@ export function openNodeConnection(
       await ready;
       certificate = redis.stream instanceof TLSSocket ? certificateValidityOf(redis.stream.getPeerCertificate()) : null;
       if (isProxy()) return redis;
-      // A user who may not name a connection may read all the same. The reply is awaited because a second write to a server that has hung up
-      // fails the socket before the server's reason is read.
-      if (settings.name === undefined) await redis.call('CLIENT', 'SETNAME', WATCHING).catch(noteTurnedAway);
+      if (settings.name === undefined) nameWithFirstCommands(redis);
       const id = safety.onUnanswered && redis.call('CLIENT', 'ID').catch(noteTurnedAway);
       [clientId] = await Promise.all([id, safety.confirm?.()]);
       return redis;
@@ -128,7 +127,19 @@ export function openNodeConnection(
     }
   }
 
+  /**
+   * A second write to a server that has hung up fails the socket before the server's reason is read. So the name and the commands that wait for
+   * the socket go out in one write, and later commands wait for the reply. A user who may not name a connection may read all the same.
+   */
+  function nameWithFirstCommands(redis: Redis): void {
+    const { stream } = redis;
+    stream.cork();
+    setImmediate(() => stream.uncork());
+    naming = redis.call('CLIENT', 'SETNAME', WATCHING).catch(noteTurnedAway);
+  }
+
   function forget(): void {
+    naming = undefined;
     client = undefined;
     opening = undefined;
     infos = new Map();
@@ -143,7 +154,8 @@ export function openNodeConnection(
 
   async function opened(): Promise<Redis> {
     if (isClosed) throw appError('cancelled', 'redis.connection-redis-closed');
-    return (opening ??= open());
+    const [redis] = await Promise.all([(opening ??= open()), naming]);
+    return redis;
   }
 
   async function send(commands: readonly RedisCommand[], options: SendCommandsOptions) {
