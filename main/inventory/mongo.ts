@@ -1,6 +1,6 @@
 // The inventory of a replica set: its clients, its collections, and which of the former use which of the latter.
 
-import type { Collection, Document, MongoClient } from 'mongodb';
+import type { Collection, Db, Document, MongoClient } from 'mongodb';
 import { formatAddress } from '../../shared/address.ts';
 import type { DataGroup, ObservedUse } from '../../shared/model/apps/inventory.ts';
 import type { MongoMember } from '../../shared/model/mongo.ts';
@@ -20,6 +20,8 @@ import { OBSERVED_WITHIN_MS, withObservedUses } from './usage/observed.ts';
 const LONGEST_SAMPLING_MS = 4000;
 const DOCUMENTS = 5;
 const AT_ONCE = 4;
+/** The reading only names the members, each of which is then asked itself. */
+const MEMBERS_LAST_MS = 1000;
 
 /** The server sends the names of the fields, and no value. The newest documents show what the application writes today. */
 const FIELD_NAMES: readonly Document[] = [
@@ -32,12 +34,28 @@ export async function readFieldNames(collection: Collection): Promise<readonly s
   return (await collection.aggregate([...FIELD_NAMES], MONGO_READ_OPTIONS).toArray()).flatMap(({ names }) => names);
 }
 
+/** The same of several collections of one database, by their names, in one round trip. It fails if the server refuses any of them. */
+export async function readFieldNamesTogether(
+  database: Db,
+  names: readonly string[],
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const pipelineOf = (name: string): Document[] => [...FIELD_NAMES, { $addFields: { of: { $literal: name } } }];
+  const others = names.slice(1).map((coll) => ({ $unionWith: { coll, pipeline: pipelineOf(coll) } }));
+  const options = { ...MONGO_READ_OPTIONS, batchSize: DOCUMENTS * names.length + 1 };
+  const rows = await database
+    .collection(names[0]!)
+    .aggregate([...pipelineOf(names[0]!), ...others], options)
+    .toArray();
+  return new Map(names.map((name) => [name, rows.flatMap((row) => (row['of'] === name ? row['names'] : []))]));
+}
+
 export async function readMongoInventory(
   mongo: MongoAccess,
   { depth, declarations, signal, watchMs, watch, withRecords }: InventoryRequest,
 ): Promise<SystemInventory> {
   const gaps = new Gaps('mongo', isRefused);
-  const members = Object.values((await mongo.read({ allowsSplit: true })).members).filter(({ arbiter }) => !arbiter);
+  const reading = await mongo.read({ allowsSplit: true, maxAgeMs: MEMBERS_LAST_MS });
+  const members = Object.values(reading.members).filter(({ arbiter }) => !arbiter);
   const readMember = (member: MongoMember): Promise<MemberClients> =>
     withMongoErrors(formatAddress(member), () => readMemberClients(mongo.member(member.key), member.key, gaps));
   const read = gaps.answersOf(await queryEachServer(members, readMember, { signal }));

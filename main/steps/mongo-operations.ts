@@ -29,9 +29,9 @@ export interface RunningOperation {
   readonly isEnding: boolean;
 }
 
-/** Returns the primary. Throws `unreachable` if there is none. */
-export async function requireMongoPrimary(context: ServerContext): Promise<MemberName> {
-  const reading = await mongoReading(context);
+/** Returns the primary. Throws `unreachable` if there is none. With `maxAgeMs`, a recent reading will do. */
+export async function requireMongoPrimary(context: ServerContext, maxAgeMs = 0): Promise<MemberName> {
+  const reading = await (maxAgeMs > 0 ? mongoOf(context).read({ maxAgeMs }) : mongoReading(context));
   const key =
     reading.summary.primary ?? (reading.summary.mode === 'standalone' ? Object.keys(reading.members)[0] : null);
   if (key != null) return toMemberName(findMember(reading, key));

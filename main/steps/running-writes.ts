@@ -8,7 +8,7 @@ import { inViewWords, viewWording } from '../../shared/timeline/ledger-view.ts';
 import { viewText } from '../../shared/views/view.ts';
 import { runbookCommand } from '../../shared/writers/marsad-command.ts';
 import type { ServerContext } from './step.ts';
-import { runningOperations } from './mongo-operations.ts';
+import { requireMongoPrimary, runningOperations } from './mongo-operations.ts';
 
 /** Normal application writes finish sooner than this. */
 const LEAST_RUNNING_MS = 2000;
@@ -17,10 +17,12 @@ const LEAST_RUNNING_MS = 2000;
 export async function runningWrites(
   context: ServerContext,
   patterns: readonly string[],
+  primaryMaxAgeMs = 0,
 ): Promise<readonly RunningWrite[] | null> {
   if (patterns.length === 0) return [];
   try {
-    const all = await runningOperations(context, LEAST_RUNNING_MS);
+    const primary = await requireMongoPrimary(context, primaryMaxAgeMs);
+    const all = await runningOperations(context, LEAST_RUNNING_MS, primary);
     return all.filter((each) => ['insert', 'update', 'remove'].includes(each.kind) && writesTo(each, patterns));
   } catch (error) {
     if (error instanceof AppError) return null;

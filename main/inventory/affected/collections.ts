@@ -1,6 +1,6 @@
 // The queues, file buckets and change streams that a change of MongoDB collections reaches.
 
-import type { Document, MongoClient } from 'mongodb';
+import { MongoServerError, type Document, type MongoClient } from 'mongodb';
 import { belongsTogether, type Inventory } from '../../../shared/model/apps/inventory.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import { parseNamespace } from '../../servers/mongo/collections/names.ts';
@@ -10,7 +10,7 @@ import type { ServerContext } from '../../steps/step.ts';
 import { groupCollections, likelyQueuesFirst, type SampledCollection } from '../collection-groups.ts';
 import { readInventory } from '../inventory.ts';
 import { MONGO_READ_OPTIONS } from '../mongo-clients.ts';
-import { readFieldNames } from '../mongo.ts';
+import { readFieldNames, readFieldNamesTogether } from '../mongo.ts';
 import {
   hasApplications,
   labelOf,
@@ -77,18 +77,42 @@ async function sampleChanged(
   const unknown = likelyQueuesFirst(
     namespaces.filter((each) => !known.get(each)?.some(({ documents }) => documents > 0)),
   );
-  await mapSideBySide(client, unknown, AT_ONCE, async (namespace) => {
-    for (const place of [copies[namespace], namespace]) {
-      if (place === undefined || fields.get(namespace)?.length) continue;
-      const { database, name } = parseNamespace(place);
-      fields.set(namespace, (await readFieldNames(client.db(database).collection(name)).catch(nullIfRefused)) ?? []);
-    }
-  });
+  for (const placeOf of [(namespace: string) => copies[namespace], (namespace: string) => namespace]) {
+    const left = unknown.filter((namespace) => placeOf(namespace) !== undefined && !fields.get(namespace)?.length);
+    const found = await readFieldsOf(client, left.map(placeOf) as string[]);
+    for (const namespace of left) fields.set(namespace, found.get(placeOf(namespace)!) ?? []);
+  }
   return namespaces.map((namespace) => ({
     namespace,
     documents: 0,
     fields: [...(fields.get(namespace) ?? []), ...(known.get(namespace) ?? []).flatMap((each) => each.fields)],
   }));
+}
+
+/** By namespace. One pipeline reads the collections of a database, and they are read one by one if the server refuses it. */
+async function readFieldsOf(
+  client: MongoClient,
+  namespaces: readonly string[],
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const fields = new Map<string, readonly string[]>();
+  const groups = Map.groupBy(namespaces.map(parseNamespace), ({ database }) => database);
+  const left = await mapSideBySide(client, [...groups], AT_ONCE, async ([database, own]) => {
+    if (own.length === 1) return own;
+    try {
+      const names = own.map(({ name }) => name);
+      for (const [name, found] of await readFieldNamesTogether(client.db(database), names))
+        fields.set(`${database}.${name}`, found);
+      return [];
+    } catch (error) {
+      if (error instanceof MongoServerError) return own;
+      throw error;
+    }
+  });
+  await mapSideBySide(client, left.flat(), AT_ONCE, async ({ database, name }) => {
+    const found = await readFieldNames(client.db(database).collection(name)).catch(nullIfRefused);
+    fields.set(`${database}.${name}`, found ?? []);
+  });
+  return fields;
 }
 
 function nullIfRefused(error: unknown): null {

@@ -14,7 +14,7 @@ import type { Tunnel } from '../connect/tunnel.ts';
 import { loadTlsOptions, type CertificateValidity, type ReadFile } from '../connect/tls-files.ts';
 import { openRawSocket, type ProbeEndpoint } from '../connect/endpoint.ts';
 import { readMongoServerView } from './health/read-views.ts';
-import { isFarAway, collectionsAtOnce } from './wire/distance.ts';
+import { isFarAway, collectionsAtOnce, openConnectionsForChecks } from './wire/distance.ts';
 import { LocalSocksProxy, type ProxyDialer } from './wire/local-proxy.ts';
 import {
   mongoClientSettings,
@@ -119,6 +119,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   let hasRead = false;
   let split: MongoSummary['split'];
   let lastMembers: MongoReading['members'] = {};
+  let lastWhole: { readonly reading: MongoReading; readonly atMs: number } | undefined;
   let running: Promise<MongoReading> | undefined;
   let runningTimeoutMs = 0;
 
@@ -144,9 +145,13 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   const readOnly = openedOnce(own, refuse);
   const strangers = openedOnce(own, refuse);
   const movedMembers = openedOnce(own, refuse);
-  // The driver connects only once a member fits the client's read preference, whatever the first read asks for.
-  const follower = (): MongoClient =>
-    readOnly(poller.seeds, { ...settings().follower, readPreference: 'primaryPreferred' });
+  let expectsChecks = false;
+  function follower(): MongoClient {
+    // The driver connects only once a member fits the client's read preference, whatever the first read asks for.
+    const client = readOnly(poller.seeds, { ...settings().follower, readPreference: 'primaryPreferred' });
+    if (expectsChecks) openConnectionsForChecks(client);
+    return client;
+  }
   const lease = openedOnce(own, (database) => {
     if (database !== MARSAD_DATABASE) throw readOnlySessionError();
   });
@@ -158,8 +163,9 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   const leaseClient = (): MongoClient => lease(writableSeeds(), { ...settings().follower, maxPoolSize: 3 });
   const collections = new CollectionStatsReader(follower, target.replicaSet ?? target.seeds[0]!);
 
-  async function read(limits: { readonly timeoutMs?: number } = {}): Promise<MongoReading> {
+  async function read(limits: Parameters<MongoAccess['read']>[0] = {}): Promise<MongoReading> {
     if (own.ended) throw closedError();
+    if (lastWhole && performance.now() - lastWhole.atMs < (limits.maxAgeMs ?? 0)) return lastWhole.reading;
     // A program may take longer than a tick waits for a member.
     if (!hasRead && credentials) await credentials.current();
     const timeoutMs = limits.timeoutMs ?? (hasRead ? READ_TIMEOUT_MS : FIRST_READ_TIMEOUT_MS);
@@ -170,6 +176,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     running ??= poller
       .read(Math.max(minTimeoutMs, timeoutMs))
       .catch((error: unknown) => {
+        lastWhole = undefined;
         throw tunnel?.trouble ?? credentials?.causeOf(error) ?? error; // the driver only knows that its connections end
       })
       .finally(() => (running = undefined));
@@ -179,7 +186,10 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     split = reading.summary.split;
     collections.readPreference = scanReadPreference(reading);
     const missing = [...reading.summary.missing, ...collections.missing];
-    return { ...reading, summary: { ...reading.summary, missing } };
+    const result = { ...reading, summary: { ...reading.summary, missing } };
+    const isWhole = Object.values(lastMembers).every(({ presence }) => presence === 'live');
+    lastWhole = isWhole ? { reading: result, atMs: performance.now() } : undefined;
+    return result;
   }
 
   const readUnlessSplit: MongoAccess['read'] = async (limits = {}) => {
@@ -337,6 +347,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     probeEndpoint,
     leaseClient,
     connectAhead(writes) {
+      expectsChecks ||= writes;
       void connectIfFar(follower);
       if (writes) void connectIfFar(leaseClient);
     },

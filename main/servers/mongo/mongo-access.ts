@@ -24,8 +24,15 @@ export interface MongoReading {
 export interface MongoAccess {
   /** Its clients can be asked for. Before that they can only where members are reached by the names they announce. */
   readonly ready: Promise<void>;
-  /** Throws when no member can be read. Throws `blocked` where the connection leads to rival replica sets, unless the caller `allowsSplit`. */
-  read(options?: { readonly timeoutMs?: number; readonly allowsSplit?: boolean }): Promise<MongoReading>;
+  /**
+   * Throws when no member can be read. Throws `blocked` where the connection leads to rival replica sets, unless the caller `allowsSplit`.
+   * `maxAgeMs`: a reading that ended so recently is returned again, if all members answered it.
+   */
+  read(options?: {
+    readonly timeoutMs?: number;
+    readonly allowsSplit?: boolean;
+    readonly maxAgeMs?: number;
+  }): Promise<MongoReading>;
   /** Asks the server at each address for its own view, on new connections. A server that does not answer has a view that says why. */
   serverViews(addresses: readonly string[]): Promise<readonly MongoServerView[]>;
   /** Sizes and indexes of every user collection: slow, asked every 30 s. `in-turn`: the new ones and one more; the others as they were last. */

@@ -40,7 +40,7 @@ export async function openDesk(servers: TestServers) {
     /** The round trips from the start of the command until it sends `write`. */
     async startOf(name: string, write: RegExp, command: Command): Promise<BenchRow> {
       const ours = await link.roundTripsBefore(write, command);
-      return { name: `before the first write of ${name}`, ours, peer: null, unit: 'trips', bar: '≤ 25 trips' };
+      return { name: `before the first write of ${name}`, ours, peer: null, unit: 'trips', bar: '≤ 20 trips' };
     },
     /** The seeds and the address map by which the desk reaches these servers. */
     async reach(handles: readonly { readonly port: number; readonly pid: number }[]) {

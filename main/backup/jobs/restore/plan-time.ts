@@ -17,7 +17,10 @@ import type { RestoreParameters } from '../../restore/plan/parameters.ts';
 import { readRestoreRequest } from '../../restore/plan/read-request.ts';
 import type { RestoreRequest } from '../../restore/plan/request.ts';
 import type { RedisPitrTarget } from '../../redis/replay/history.ts';
-import { readPersistenceModes } from '../../redis/restore/target.ts';
+import { readPersistenceModes, readRestoreTargetLimits } from '../../redis/restore/target.ts';
+import { whyRedisTakesNoWrites } from '../../redis/restore/target-checks.ts';
+import { deniedRestoreCommands, readTargetRdbFormat } from '../../../servers/redis/bulk/write-limits.ts';
+import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { defaultReplayServerId } from '../../scratch/spare-server.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import type { JobContext } from '../../context.ts';
@@ -31,15 +34,21 @@ const text = textsOf<RestoreWords>();
 
 /** MongoDB's times are whole seconds. */
 const SAME_TIME_MS = 1000;
+/** Running writes only change a sentence of the plan, so the primary of the plan before is asked. The checks find the primary anew. */
+const JUST_PLANNED_MS = 2000;
 
 export async function planRestore(context: JobContext, typed: RestoreParameters): Promise<PlanDraft<RestorePlanData>> {
   const request = await readRestoreRequest(context, typed);
   // The engine asks next which commands the servers withhold. The answers are remembered, and take new connections, so they begin now.
   if (request.mongo) context.mongo?.withheld([]).catch(() => undefined);
-  if (request.redis) context.redis?.withheld(['RESTORE', 'EXISTS', 'CLIENT ID']).catch(() => undefined);
+  if (request.redis && context.redis) readTargetAhead(context.redis);
   const [draft, writes] = await Promise.all([
     planRequest(context, request).then((planned) => withRestoreOutcomeSummary(context, typed, planned)),
-    runningWrites(context, request.mongo?.where.mode === 'in-place' ? ['*'] : []),
+    runningWrites(
+      context,
+      request.mongo?.where.mode === 'in-place' ? ['*'] : [],
+      context.isConfirmed ? JUST_PLANNED_MS : 0,
+    ),
   ]);
   const doubts = await Promise.all(
     [failedProofs, unreplayableCommands].map((find) => find(context, request, draft.data)),
@@ -49,6 +58,12 @@ export async function planRestore(context: JobContext, typed: RestoreParameters)
   const running = writes?.find((write) => writesTo(write, replaced));
   const outcome = running && { ...draft.outcome!, sentence: runningWriteText(running, context.profile.id) };
   return { ...draft, ...(outcome && { outcome }), warnings: [...doubts.flat(), ...draft.warnings] };
+}
+
+/** The checks share these replies with the plan, so they need no round trips after it. They also report the errors. */
+function readTargetAhead(redis: RedisAccess): void {
+  const reads = [deniedRestoreCommands, readTargetRdbFormat, readRestoreTargetLimits, whyRedisTakesNoWrites];
+  void Promise.allSettled([redis.withheld(['RESTORE', 'EXISTS', 'CLIENT ID']), ...reads.map((read) => read(redis))]);
 }
 
 async function unreplayableCommands(

@@ -18,10 +18,14 @@ import {
 import type { RestoreRequest } from '../../restore/plan/request.ts';
 import { resolveBackupCopy } from '../../stores/planned-copy.ts';
 import type { Manifest, CollectionManifest } from '../../set/manifest.ts';
-import { storageNamespaceOf, readCollectionsOfDatabases } from '../../../servers/mongo/collections/list-collections.ts';
+import {
+  storageNamespaceOf,
+  readCollectionsOfDatabases,
+  type CollectionsByName,
+} from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf, parseNamespace } from '../../../servers/mongo/collections/names.ts';
 import { isRefused, withMongoErrors } from '../../../servers/mongo/errors.ts';
-import { readInternalNamespaces } from '../../../servers/mongo/own-names.ts';
+import { readInternalNamespaces, type InternalNamespaces } from '../../../servers/mongo/own-names.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import type { JobContext } from '../../context.ts';
 import { backupQualityWarnings } from './forecast/quality-warnings.ts';
@@ -46,7 +50,13 @@ export async function planRestoreFromBackup(
   const { expects, remarks } = request;
   const { set, store, fetchFrom } = await resolveBackupCopy(context, { set: id, store: request.store });
   const manifest = await context.backups.manifestOf(set, store.id);
-  const ofMongo = request.mongo && (await planRestoreCollections(context, manifest, request.source, request.mongo));
+  const [ofMongo, internal] = await Promise.all([
+    request.mongo && planRestoreCollections(context, manifest, request.source, request.mongo),
+    // An in-place plan lists the collections first, so this read goes out beside that one. Its error is reported later.
+    request.mongo?.where.mode === 'in-place' && context.mongo
+      ? readInternalNamespaces(context.mongo.client()).catch(() => undefined)
+      : undefined,
+  ]);
   const mongo = ofMongo?.data ?? null;
   const keys =
     request.redis?.when.kind === 'backup' ? { ...request.redis.options, ...definitionLabelsOf(manifest) } : null;
@@ -66,7 +76,9 @@ export async function planRestoreFromBackup(
       manifest.mongo?.missing === undefined,
   };
   const own = context.profile.redis?.database;
-  const ofCollections = mongo ? await mongoChanges(context, collectionsToRestore(manifest, mongo), mongo) : [];
+  const ofCollections = mongo
+    ? await mongoChanges(context, collectionsToRestore(manifest, mongo), mongo, ofMongo!.live, internal)
+    : [];
   return {
     title:
       mongo?.replay && !redis
@@ -123,6 +135,8 @@ async function mongoChanges(
   { mongo, isConfirmed }: JobContext,
   collections: readonly CollectionManifest[],
   { mode, replay, ...chosen }: NonNullable<RestorePlanData['mongo']>,
+  known: ReadonlyMap<string, CollectionsByName>,
+  internal: InternalNamespaces | undefined,
 ): Promise<Plan['changes']> {
   const client = mongo!.client();
   const younger = (chosen.younger ?? []).map((namespace) => ({ ...parseNamespace(namespace), documents: 0 }));
@@ -131,12 +145,13 @@ async function mongoChanges(
     documents: collection.documents,
   }));
   const databases = restoreTargetDatabases(chosen).filter((name) => placed.some(({ database }) => database === name));
+  const unread = databases.filter((name) => !known.has(name));
   const [own, live] = await withMongoErrors(errorPart('server.primary'), () =>
-    Promise.all([readInternalNamespaces(client), readCollectionsOfDatabases(client, databases)]),
+    Promise.all([internal ?? readInternalNamespaces(client), readCollectionsOfDatabases(client, unread)]),
   );
   return mapSideBySide(client, databases, DATABASES_AT_ONCE, (database) =>
     withMongoErrors(database, async () => {
-      const names = live.get(database)!;
+      const names = known.get(database) ?? live.get(database)!;
       const mine = placed.filter((each) => each.database === database);
       const replaced = mine.filter(({ name }) => names.has(name));
       const stored = replaced.filter(({ name }) => names.get(name)?.type !== 'view');

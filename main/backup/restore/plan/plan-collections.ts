@@ -1,7 +1,10 @@
 // Plans which collections a restore of MongoDB loads, replays and puts in place.
 
 import { appError } from '../../../kit/app-error.ts';
-import { readCollectionsOfDatabases } from '../../../servers/mongo/collections/list-collections.ts';
+import {
+  readCollectionsOfDatabases,
+  type CollectionsByName,
+} from '../../../servers/mongo/collections/list-collections.ts';
 import { accountCollections, namespaceOf, parseNamespace } from '../../../servers/mongo/collections/names.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import type { RecoveryContext } from '../../context.ts';
@@ -34,6 +37,8 @@ export async function planRestoreCollections(
   readonly direct: readonly string[];
   /** They were not asked for, and belong together with a collection that was. */
   readonly added: readonly string[];
+  /** The live collections of the databases that had to be read for the plan. */
+  readonly live: ReadonlyMap<string, CollectionsByName>;
 }> {
   const replay = when.kind === 'time' ? await planOplogReplay(context, manifest, source, when, what) : undefined;
   const mayLackHalf = /\.(?:files|chunks)\b/.test(what.collections ?? '');
@@ -59,10 +64,11 @@ export async function planRestoreCollections(
     const planned = await planRestoreCollections(context, manifest, source, { what: wider, when, where, keepOld, ttl });
     return { ...planned, added: [...added, ...planned.added] };
   }
-  const liveCollectionsOf = (databases: readonly string[]) =>
-    withMongoErrors(someOf([...new Set(databases)]), () =>
+  let live: ReadonlyMap<string, CollectionsByName> = new Map();
+  const liveCollectionsOf = async (databases: readonly string[]) =>
+    (live = await withMongoErrors(someOf([...new Set(databases)]), () =>
       readCollectionsOfDatabases(context.mongo!.client(), databases),
-    );
+    ));
   const isInPlace = where.mode === 'in-place';
   const { choice, leftOut, ...named } = isInPlace
     ? await planInPlaceRestore(liveCollectionsOf, collectionsToRestore(manifest, asked), asked, replay !== undefined)
@@ -89,6 +95,7 @@ export async function planRestoreCollections(
     taken: named.taken,
     direct: named.direct,
     added,
+    live,
   };
 }
 

@@ -8,7 +8,7 @@ import { inBothLanguages, type Wording } from '../../../../shared/text.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { withTimeout } from '../../../kit/within-time.ts';
 import { isUnauthorized } from '../../../servers/mongo/errors.ts';
-import { MARSAD_DATABASE, type MongoAccess } from '../../../servers/mongo/mongo-access.ts';
+import { MARSAD_DATABASE, type MongoAccess, type MongoReading } from '../../../servers/mongo/mongo-access.ts';
 import { authenticationCounters } from '../../../servers/mongo/reading/member-figures.ts';
 import { writeCommandCount } from '../../../servers/mongo/reading/refusals.ts';
 import type { RunbookContext } from '../runbook.ts';
@@ -24,6 +24,7 @@ import {
 
 const LIMITED = { maxTimeMS: HARM_SAMPLE_TIMEOUT_MS } as const;
 const WRITE_TIMEOUT_MS = 2000;
+const PRIMARY_LASTS_MS = 5000;
 const MAX_TIME_EXPIRED = 50;
 
 /** `watchesWrites`: failed writes count as refusals. That is only right for a run that writes no documents itself. */
@@ -33,15 +34,28 @@ export async function readMongoHarmSample(
   watchesWrites: boolean,
   namespaces: readonly string[],
 ): Promise<HarmSample> {
-  const outcome = await toReadingOutcome(mongo.read());
+  const countOn = async ({ key }: MongoMember) =>
+    Promise.all([
+      documentCountsByDatabase(mongo.member(key)).catch(nullIfUnreadable),
+      documentCountsByNamespace(mongo.member(key), namespaces).catch(nullIfUnreadable),
+    ]);
+  // The primary of a recent reading is counted while the members are read, which saves a round trip unless it has changed.
+  const [outcome, expected] = await Promise.all([
+    toReadingOutcome(mongo.read()),
+    mongo.read({ maxAgeMs: PRIMARY_LASTS_MS }).then((recent) => {
+      const member = primaryIn(recent);
+      const counts = member && countOn(member);
+      counts?.catch(() => undefined); // nobody waits for the counts of a former primary
+      return { key: member?.key, counts };
+    }, nullIfUnreadable),
+  ]);
   const reading = outcome.kind === 'read' ? outcome.reading : null;
   const members = Object.values(reading?.members ?? {}).filter(
     ({ presence, arbiter }) => presence === 'live' && !arbiter,
   );
-  const primary = members.find(({ key }) => key === reading?.summary.primary || reading?.summary.mode === 'standalone');
-  const [stock = null, touched, writeError] = await Promise.all([
-    primary && documentCountsByDatabase(mongo.member(primary.key)).catch(nullIfUnreadable),
-    primary && documentCountsByNamespace(mongo.member(primary.key), namespaces).catch(nullIfUnreadable),
+  const primary = primaryIn(reading);
+  const [[stock = null, touched] = [], writeError] = await Promise.all([
+    primary && (primary.key === expected?.key ? expected.counts : countOn(primary)),
     primary && tryWrite(mongo.leaseClient(), context.clock),
   ]);
   // Read after the documents were counted, the counters include every deletion that the count has missed.
@@ -59,6 +73,13 @@ export async function readMongoHarmSample(
     ...(touched && { touched }),
     ...(writeError !== undefined && { writeError }),
   };
+}
+
+function primaryIn(reading: MongoReading | null): MongoMember | undefined {
+  return Object.values(reading?.members ?? {}).find(
+    ({ key, presence }) =>
+      presence === 'live' && (key === reading!.summary.primary || reading!.summary.mode === 'standalone'),
+  );
 }
 
 function statusOf(client: MongoClient): Promise<Document | null> {

@@ -1,6 +1,7 @@
 // The machine a member runs on, as its own server sees it: processor, memory, and the disk its data lie on. No agent, and no other right than
 // watching asks for. An answer costs the server a little more than 1 ms, so it is asked every ten seconds. Where it does not tell, nothing is known.
 
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Document } from 'mongodb';
 import { isCooldownOver, type Clock } from '../../../../shared/clock.ts';
 import { ratioOrNull } from '../../../../shared/readings/reading.ts';
@@ -66,6 +67,8 @@ export class HostMetricsPoller {
   }
 
   async #ask(): Promise<void> {
+    // The commands for which the reading waits get the idle connections first.
+    await nextTurn();
     const [diagnostics, disk] = await Promise.all(
       [{ getDiagnosticData: 1 }, { dbStats: 1 }].map((command) => this.#tell(command)),
     );

@@ -60,6 +60,25 @@ export async function mapSideBySide<Item, Result>(
   return mapConcurrently(items, items.length > 1 ? await collectionsAtOnce(client, nearby) : 1, work, signal);
 }
 
+/** The checks of a plan send about so many commands at once. */
+const CHECKS_AT_ONCE = 5;
+
+const widened = new WeakSet<MongoClient>();
+
+/**
+ * A command that finds no idle connection waits for a new one, which takes two round trips, and more with TLS and a password. So a client
+ * whose servers are far away opens some ahead, once its first has signed in.
+ */
+export function openConnectionsForChecks(client: MongoClient): void {
+  if (widened.has(client)) return;
+  widened.add(client);
+  const ping = () => client.db('admin').command({ ping: 1 }, { readPreference: 'primaryPreferred' });
+  // A failure shows again in the checks.
+  client.once('connectionReady', () => {
+    if (isFarAway(client)) void Promise.allSettled(Array.from({ length: CHECKS_AT_ONCE - 1 }, ping));
+  });
+}
+
 /** The role `restore` may not ask, and any other failure shows again in the work that follows. */
 async function readFreeConnections(client: MongoClient): Promise<number> {
   const status = await client
