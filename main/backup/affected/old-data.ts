@@ -13,7 +13,7 @@ import { readRdbSourceServer, type ShardHistory } from '../redis/replay/history.
 import { RedisValue, redisKindOfRdbType } from '../redis/values/redis-value.ts';
 import type { CollectionManifest } from '../set/manifest.ts';
 import type { OpenedBackup } from '../set/open-set.ts';
-import { borrowBackupFile, readBackupFile } from '../set/read-file.ts';
+import { borrowBackupFile, readBackupFileStart } from '../set/read-file.ts';
 import type { HeldJobs } from './held-jobs.ts';
 import { isTurnOver, nextTurn } from '../continuous/turns.ts';
 
@@ -132,14 +132,15 @@ export function sampleBackupCollections(
   return mapConcurrently(likelyQueuesFirst([...byName.keys()]), AT_ONCE, async (namespace) => {
     const collection = byName.get(namespace)!;
     const fields = new Set<string>();
+    const splitter = new DocumentSplitter();
     let seen = 0;
     // The name of a file bucket tells enough, and its documents are large.
     const [first] = namespace.endsWith('.chunks') ? [] : collectionDataFiles(collection);
-    for await (const portion of first ? readBackupFile(set, first.file) : []) {
-      new DocumentSplitter().push(portion, (all, from, to) => {
+    for await (const portion of first ? readBackupFileStart(set, first.file) : []) {
+      splitter.push(portion, (all, from, to) => {
         if ((seen += 1) <= DOCUMENTS) for (const [name] of eachBsonField(all.subarray(from, to))) fields.add(name);
       });
-      break;
+      if (seen >= DOCUMENTS) break;
     }
     return { namespace, documents: collection.documents, fields: [...fields] };
   });

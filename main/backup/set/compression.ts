@@ -4,6 +4,8 @@
 import { promisify } from 'node:util';
 import {
   constants,
+  createGunzip,
+  createZstdDecompress,
   gunzip,
   gunzipSync,
   gzipSync,
@@ -81,6 +83,12 @@ export function decompressesWhole(packed: Uint8Array, compression: Compression, 
 
 function unpackLimits(expectedBytes: number) {
   return { maxOutputLength: BACKUP_CHUNK_BYTES, chunkSize: pieceFor(Math.min(expectedBytes, BACKUP_CHUNK_BYTES)) };
+}
+
+/** Unpacks only as far as the caller reads. Throws what zlib throws. */
+export function decompressLazily(packed: Buffer, compression: Compression): AsyncIterable<Buffer> | Iterable<Buffer> {
+  if (compression === 'none') return [packed];
+  return (compression === 'zstd' ? createZstdDecompress() : createGunzip()).end(packed);
 }
 
 /** Never returns more than a chunk holds, whatever the header claims. Throws what zlib throws. */

@@ -12,7 +12,7 @@ import { BACKUP_CHUNK_BYTES, COMPRESSIONS } from './compression.ts';
 import { BackupFileWriter, writeBackupTextFile } from './file-writer.ts';
 import { CURRENT_MANIFEST_FORMAT, type ManifestFileEntry } from './manifest.ts';
 import type { OpenedBackup } from './open-set.ts';
-import { borrowBackupFile, readBackupFile } from './read-file.ts';
+import { borrowBackupFile, readBackupFile, readBackupFileStart } from './read-file.ts';
 import { backupFilesInFolder } from './set-files.ts';
 
 const pool = new WorkerPool();
@@ -70,6 +70,16 @@ for (const compression of COMPRESSIONS) {
     const stored = await readBytes(join(folder, file.path));
     const usual = { zstd: zstdDecompressSync, gzip: gunzipSync, none: (bytes: Buffer) => bytes }[compression];
     assert.ok(usual(stored).equals(CONTENT), 'the usual tools read it as one file');
+  });
+
+  test(`${compression}: the start of a file is its first chunk, which is unpacked in small portions`, async () => {
+    const format = { files: backupFilesInFolder(folder), compression, pool, seal: null };
+    const writer = await BackupFileWriter.create(format, 'start.bson');
+    await writer.write(CONTENT);
+    const file = await writer.finish();
+    const portions = await Array.fromAsync(readBackupFileStart(setOf(file), file.path));
+    assert.ok(Buffer.concat(portions).equals(CONTENT.subarray(0, BACKUP_CHUNK_BYTES)));
+    assert.ok(compression === 'none' || portions[0].length < 100_000);
   });
 
   test(`${compression}: an empty file has one chunk`, async () => {

@@ -6,7 +6,7 @@ import { createGunzip } from 'node:zlib';
 import { AppError } from '../../../shared/errors.ts';
 import { damaged } from '../../kit/damage.ts';
 import { freeChunk } from '../../kit/garbage.ts';
-import { BACKUP_CHUNK_BYTES, decompressChunk } from './compression.ts';
+import { BACKUP_CHUNK_BYTES, decompressChunk, decompressLazily } from './compression.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { limits } from '../../../shared/limits.ts';
@@ -33,11 +33,37 @@ function fileAt({ manifest: { files } }: OpenedBackup, path: string): ManifestFi
 }
 
 /** The plain bytes of the set's file at `path`; of a file in chunks, from `firstChunk` on. Throws `damaged` and names the damaged chunk. */
-export async function* readBackupFile(set: OpenedBackup, path: string, firstChunk = 0): AsyncGenerator<Buffer> {
+export function readBackupFile(set: OpenedBackup, path: string, firstChunk = 0): AsyncGenerator<Buffer> {
+  return readNotingDamage(set, path, (file) => readPlainBytes(set, file, firstChunk));
+}
+
+/** The plain bytes of the first chunk, in small portions. A caller that stops early spares the unpacking of the rest. */
+export function readBackupFileStart(set: OpenedBackup, path: string): AsyncGenerator<Buffer> {
+  return readNotingDamage(set, path, async function* (file) {
+    let bytes = 0;
+    for await (const packed of readPlainBytes(set, file, 0, { unpacks: false })) {
+      try {
+        for await (const portion of decompressLazily(packed, file.chunks?.compression ?? 'none')) {
+          yield portion;
+          if ((bytes += portion.length) >= BACKUP_CHUNK_BYTES) return;
+        }
+      } catch (error) {
+        throw damaged('damage.in-file', { path, fault: readFailureReason(error) });
+      }
+      return;
+    }
+  });
+}
+
+async function* readNotingDamage(
+  set: OpenedBackup,
+  path: string,
+  read: (file: ManifestFileEntry) => AsyncGenerator<Buffer>,
+): AsyncGenerator<Buffer> {
   const file = fileAt(set, path);
   if (!file) throw damaged('damage.manifest-has-no-hash-for', { path });
   try {
-    yield* readPlainBytes(set, file, firstChunk);
+    yield* read(file);
   } catch (error) {
     if (error instanceof AppError && ['damaged', 'not_found'].includes(error.code) && !isBucketFailure(error))
       await set.onDamage?.([{ file: path, reason: error.message }]);
@@ -45,7 +71,12 @@ export async function* readBackupFile(set: OpenedBackup, path: string, firstChun
   }
 }
 
-async function* readPlainBytes(set: OpenedBackup, file: ManifestFileEntry, firstChunk: number): AsyncGenerator<Buffer> {
+async function* readPlainBytes(
+  set: OpenedBackup,
+  file: ManifestFileEntry,
+  firstChunk: number,
+  decoding?: { unpacks: boolean },
+): AsyncGenerator<Buffer> {
   const { path } = file;
   if (file.chunks === undefined) {
     for await (const part of readV1BackupFile(set.files, file)) {
@@ -56,7 +87,7 @@ async function* readPlainBytes(set: OpenedBackup, file: ManifestFileEntry, first
   }
   const cached = firstChunk === 0 ? set.files.cached?.(path) : undefined;
   const pieces = cached ? [Buffer.from(cached)] : readUnverifiedChunks(set.files, path, file.chunks, firstChunk);
-  const open = createChunkDecoder(file, file.chunks, set.seal);
+  const open = createChunkDecoder(file, file.chunks, set.seal, decoding);
   for await (const stored of readStoredChunks(pieces, file.chunks, firstChunk)) {
     const chunk = await open(stored);
     if ('fault' in chunk) throw damaged('damage.in-file', { path, fault: chunk.fault });
