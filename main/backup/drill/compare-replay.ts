@@ -17,7 +17,6 @@ import { removeReplayedBackup, replayFullShardHistories } from '../scratch/repla
 import { CollectionManifest } from '../set/manifest.ts';
 import type { OpenedBackup } from '../set/open-set.ts';
 import { NO_RATE_LIMIT } from '../workers/pace.ts';
-import { withWorkerPool } from '../workers/worker-pool.ts';
 import { compareRdbs } from './compare-rdbs.ts';
 import { drillResourceNeeds } from './resource-needs.ts';
 import { isExcludedNamespace } from '../../../shared/backups/stores/exclusion.ts';
@@ -135,12 +134,10 @@ async function withContents(
     signal: inside.signal,
     onDocuments: () => undefined,
   };
-  return withWorkerPool(async (pool) => {
-    const hashed: CollectionManifest[] = [];
-    for (const { replay, ...collection } of collections) {
-      const at = sideBySideNamespace(shortRestoreId(inside.runId), collection);
-      hashed.push({ ...collection, ...(replay && (await readCollectionDigest({ ...reading, pool, collection, at }))) });
-    }
-    return hashed;
-  });
+  const hashed: CollectionManifest[] = [];
+  for (const { replay, ...collection } of collections) {
+    const at = sideBySideNamespace(shortRestoreId(inside.runId), collection);
+    hashed.push({ ...collection, ...(replay && (await readCollectionDigest({ ...reading, collection, at }))) });
+  }
+  return hashed;
 }

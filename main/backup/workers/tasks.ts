@@ -10,8 +10,6 @@ import type { ManifestFileEntry } from '../set/manifest.ts';
 import type { ChunkPosition, FileEncryptionKey, BackupDataKey } from '../set/seal.ts';
 
 export type WorkerThreadTask =
-  /** Hashes the documents in the first `bytes` of a slab, which lie one after another. */
-  | { readonly kind: 'digest'; readonly slab: Uint8Array<ArrayBuffer>; readonly bytes: number; readonly hash: HashKind }
   /** Checks and hashes the documents in `slab[from, to)`. The slab is freed, not handed back. */
   | {
       readonly kind: 'inspect';
@@ -59,12 +57,6 @@ export type BackupFileKind = 'bson' | 'validated' | 'rdb' | 'metadata';
 /** The state of a `ContentHash`. */
 export type ContentHashState = Uint32Array;
 
-export interface DocumentHashResult {
-  /** The slab that was lent, handed back. */
-  readonly slab: Uint8Array<ArrayBuffer>;
-  readonly lanes: ContentHashState;
-}
-
 /** Of the documents before the first damaged one. */
 export interface DocumentValidationResult {
   readonly documents: number;
@@ -93,7 +85,6 @@ export interface VerifyFileResult {
 }
 
 export interface WorkerThreadResults {
-  readonly digest: DocumentHashResult;
   readonly inspect: DocumentValidationResult;
   readonly pack: EncodedBackupChunk;
   readonly check: VerifyFileResult;

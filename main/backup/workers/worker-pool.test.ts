@@ -7,24 +7,23 @@ import { waitFor } from '../../../test/fixtures/wait-for.ts';
 import { hashDocuments } from '../mongo/bson/content-hash.ts';
 import { WorkerPool } from './worker-pool.ts';
 
-/** So large that a thread gets it. */
 const document = BSON.serialize({ text: 'x'.repeat(100_000) });
 const expected = hashDocuments(Buffer.from(document), 0, document.length);
 
-async function digestOne(pool: WorkerPool): Promise<void> {
+async function inspectOne(pool: WorkerPool): Promise<void> {
   const slab = pool.slabs.take();
   slab.set(document);
-  const { lanes } = await pool.run({ kind: 'digest', slab, bytes: document.length, hash: 'murmur3' });
+  const { lanes } = await pool.run({ kind: 'inspect', slab, from: 0, to: document.length, hash: 'murmur3' });
   assert.deepEqual(lanes, expected);
 }
 
 test('threads serve one pool after the other, and those that were cut off are not among them', async () => {
   const first = new WorkerPool();
-  await digestOne(first);
+  await inspectOne(first);
   await first.close();
 
   const second = new WorkerPool();
-  await digestOne(second);
+  await inspectOne(second);
   const slab = second.slabs.take();
   const cutOff = second.run({ kind: 'pack', slab, bytes: slab.length, documents: null, ...PACKED_SLOWLY });
   const refused = assert.rejects(cutOff, { code: 'cancelled' });
@@ -32,7 +31,7 @@ test('threads serve one pool after the other, and those that were cut off are no
   await refused;
 
   const third = new WorkerPool();
-  await Promise.all([digestOne(third), digestOne(third), digestOne(third)]);
+  await Promise.all([inspectOne(third), inspectOne(third), inspectOne(third)]);
   await third.close();
 });
 
@@ -45,7 +44,7 @@ test('a restore does not inherit the lowered threads of a backup', { skip: proce
     ['normal', own],
   ]) {
     const pool = new WorkerPool(priority);
-    await digestOne(pool);
+    await inspectOne(pool);
     await waitFor(() => highest() === nice).finally(() => pool.close());
   }
 });

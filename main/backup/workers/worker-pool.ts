@@ -14,7 +14,7 @@ import type {
   MessageToWorkerThread,
 } from './tasks.ts';
 import { appError } from '../../kit/app-error.ts';
-import { runDocumentHashTask, encodeBackupChunk } from './slab-tasks.ts';
+import { encodeBackupChunk } from './encode-chunk.ts';
 import { idleWorkerThreads } from './spare-workers.ts';
 import type { ThreadPriority } from './thread-priority.ts';
 
@@ -78,8 +78,6 @@ export class WorkerPool {
       const given: WorkerThreadTask = task;
       if (given.kind === 'pack' && (given.bytes <= limits.mainThreadChunkBytes || this.size === 0))
         return resolve(encodeBackupChunk(given) as never);
-      if (given.kind === 'digest' && given.bytes <= limits.mainThreadChunkBytes)
-        return resolve(runDocumentHashTask(given) as never);
       const message = { id: (this.#nextId += 1), task };
       const transfer = [given.kind === 'check' ? given.port : given.slab.buffer];
       this.#queue.push({ message, transfer, resolve, reject });

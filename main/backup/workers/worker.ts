@@ -5,7 +5,7 @@ import { AppError } from '../../../shared/errors.ts';
 import { freeChunk } from '../../kit/garbage.ts';
 import { validateAndHashDocuments } from './validate-documents.ts';
 import { receiveChunksInWorker } from './piece-port.ts';
-import { runDocumentHashTask, encodeBackupChunk } from './slab-tasks.ts';
+import { encodeBackupChunk } from './encode-chunk.ts';
 import type {
   MessageFromWorkerThread,
   DocumentValidationResult,
@@ -39,8 +39,6 @@ port.on('message', (message: MessageToWorkerThread) => {
 
 async function run(task: WorkerThreadTask): Promise<WorkerThreadResult> {
   switch (task.kind) {
-    case 'digest':
-      return runDocumentHashTask(task);
     case 'inspect':
       return inspect(task);
     case 'pack':

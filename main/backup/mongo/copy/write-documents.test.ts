@@ -7,7 +7,6 @@ import { BSON } from 'mongodb';
 import { BACKUP_CHUNK_BYTES } from '../../set/compression.ts';
 import { WorkerPool } from '../../workers/worker-pool.ts';
 import { ContentHash } from '../bson/content-hash.ts';
-import { DocumentsDigest } from '../restore/load-collection.ts';
 import { BsonFileWriter } from './write-documents.ts';
 import { backupFilesInFolder } from '../../set/set-files.ts';
 
@@ -53,10 +52,4 @@ test('every document counts once, wherever chunks end', async () => {
   assert.equal(written.sizeBytes, bytes);
   assert.equal(told, bytes);
   assert.equal(written.contentHash, expected.toString());
-});
-
-test('documents that are only read give the same hash', async () => {
-  const digest = new DocumentsDigest(pool, 'murmur3');
-  for (const reply of replies) await digest.add(reply);
-  assert.deepEqual(await digest.end(), { documents: documents.length, contentHash: expected.toString() });
 });

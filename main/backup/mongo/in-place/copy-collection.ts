@@ -3,7 +3,6 @@
 import type { MongoClient } from 'mongodb';
 import { damaged } from '../../../kit/damage.ts';
 import { NO_RATE_LIMIT } from '../../workers/pace.ts';
-import { withWorkerPool } from '../../workers/worker-pool.ts';
 import { eachBsonDocument } from '../../../servers/mongo/raw/bson.ts';
 import { insertRawDocuments } from '../../../servers/mongo/raw/insert-raw.ts';
 import { batchSizeOf, readRawBatches } from '../../../servers/mongo/raw/raw-batches.ts';
@@ -62,10 +61,8 @@ async function requireSame(
   signal: AbortSignal,
 ) {
   const collection = { type, documents: 0, sizeBytes: 0 };
-  await withWorkerPool(async (pool) => {
-    const options = { client, collection, pool, signal, pace: NO_RATE_LIMIT, onDocuments: () => undefined };
-    const copy = await readCollectionDigest({ ...options, at: to });
-    if (compareCollectionDigests(await readCollectionDigest({ ...options, at: from }), copy) === null) return;
-    throw damaged('damage.not-what-restored-clients-may', { namespace: namespaceOf(to) });
-  });
+  const options = { client, collection, signal, pace: NO_RATE_LIMIT, onDocuments: () => undefined };
+  const copy = await readCollectionDigest({ ...options, at: to });
+  if (compareCollectionDigests(await readCollectionDigest({ ...options, at: from }), copy) === null) return;
+  throw damaged('damage.not-what-restored-clients-may', { namespace: namespaceOf(to) });
 }

@@ -5,7 +5,6 @@ import type { MongoClient } from 'mongodb';
 import type { CollectionManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import type { RateLimiter } from '../../workers/pace.ts';
-import { withWorkerPool, WorkerPool } from '../../workers/worker-pool.ts';
 import { collectionExpiryOf, enableCollectionTtl, withExpiry } from '../../../servers/mongo/collections/expiry.ts';
 import { type ListedCollection, listCollections } from '../../../servers/mongo/collections/list-collections.ts';
 import { type CollectionMetadata, diffCollectionMetadata } from '../../../servers/mongo/collections/metadata.ts';
@@ -32,35 +31,27 @@ export interface CompareDatabasesOptions {
 }
 
 /** Empty if everything is as in the set. */
-export function compareDatabases(options: CompareDatabasesOptions): Promise<readonly MongoDifference[]> {
+export async function compareDatabases(options: CompareDatabasesOptions): Promise<readonly MongoDifference[]> {
   const { client, collections, placeOf } = options;
-  return withWorkerPool(async (pool) => {
-    const differences: MongoDifference[] = [];
-    for (const [database, mine] of Map.groupBy(collections, (each) => placeOf(each).database)) {
-      const found = new Map((await listCollections(client, database)).map((each) => [each.name, each]));
-      for (const collection of mine) {
-        const there = found.get(placeOf(collection).name);
-        const kinds =
-          there?.type === collection.type ? await compareOne(collection, there, pool, options) : ['missing'];
-        differences.push(...kinds.map((kind) => ({ kind, where: namespaceOf(collection) }) as MongoDifference));
-      }
+  const differences: MongoDifference[] = [];
+  for (const [database, mine] of Map.groupBy(collections, (each) => placeOf(each).database)) {
+    const found = new Map((await listCollections(client, database)).map((each) => [each.name, each]));
+    for (const collection of mine) {
+      const there = found.get(placeOf(collection).name);
+      const kinds = there?.type === collection.type ? await compareOne(collection, there, options) : ['missing'];
+      differences.push(...kinds.map((kind) => ({ kind, where: namespaceOf(collection) }) as MongoDifference));
     }
-    return differences;
-  });
+  }
+  return differences;
 }
 
-async function compareOne(
-  collection: CollectionManifest,
-  found: ListedCollection,
-  pool: WorkerPool,
-  options: CompareDatabasesOptions,
-) {
+async function compareOne(collection: CollectionManifest, found: ListedCollection, options: CompareDatabasesOptions) {
   const at = options.placeOf(collection);
   const metadata = await readCollectionMetadata(options.set, collection);
   const content = collection.replay
     ? options.incomplete.has(namespaceOf(collection)) && 'content'
     : collection.type !== 'view' &&
-      compareCollectionDigests(await readCollectionDigest({ ...options, collection, at, pool }), collection);
+      compareCollectionDigests(await readCollectionDigest({ ...options, collection, at }), collection);
   const now = await expiringAgain(options.client, at, found, metadata);
   return [...(content ? [content] : []), ...diffCollectionMetadata(now, metadata)];
 }
@@ -85,17 +76,15 @@ async function expiringAgain(
  * Compares the users and roles that an empty server got: every field, with restrictions and hashes of passwords. `collections`: all of the
  * set.
  */
-export function compareUsersAndRoles(
+export async function compareUsersAndRoles(
   options: Pick<CompareDatabasesOptions, 'client' | 'collections' | 'pace' | 'signal'>,
 ): Promise<readonly MongoDifference[]> {
   const { users, roles } = accountCollections(options.collections);
-  return withWorkerPool(async (pool) => {
-    const differences: MongoDifference[] = [];
-    for (const collection of [users, roles].filter((each) => each !== null)) {
-      const reading = { ...options, collection, at: collection, pool, onDocuments: () => undefined };
-      const kind = compareCollectionDigests(await readCollectionDigest(reading), collection);
-      if (kind) differences.push({ kind, where: namespaceOf(collection) });
-    }
-    return differences;
-  });
+  const differences: MongoDifference[] = [];
+  for (const collection of [users, roles].filter((each) => each !== null)) {
+    const reading = { ...options, collection, at: collection, onDocuments: () => undefined };
+    const kind = compareCollectionDigests(await readCollectionDigest(reading), collection);
+    if (kind) differences.push({ kind, where: namespaceOf(collection) });
+  }
+  return differences;
 }

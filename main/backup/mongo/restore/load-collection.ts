@@ -5,15 +5,12 @@ import { appError } from '../../../kit/app-error.ts';
 import { damaged } from '../../../kit/damage.ts';
 import { freeChunk } from '../../../kit/garbage.ts';
 import { isRefused } from '../../../servers/mongo/errors.ts';
-import { BACKUP_CHUNK_BYTES } from '../../set/compression.ts';
 import type { CollectionManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { readBackupFile, readBackupTextFile } from '../../set/read-file.ts';
 import type { RateLimiter } from '../../workers/pace.ts';
-import type { DocumentHashResult } from '../../workers/tasks.ts';
-import type { WorkerPool } from '../../workers/worker-pool.ts';
 import { eachBsonDocument } from '../../../servers/mongo/raw/bson.ts';
-import { combineContentHashes, ContentHash, hashKindOf, type HashKind } from '../bson/content-hash.ts';
+import { combineContentHashes, ContentHash, hashKindOf } from '../bson/content-hash.ts';
 import { insertRawDocuments } from '../../../servers/mongo/raw/insert-raw.ts';
 import { batchSizeOf, readRawBatches, batchBytesOf } from '../../../servers/mongo/raw/raw-batches.ts';
 import { type DocumentBatch, splitDocumentBatches } from '../../../servers/mongo/raw/split-documents.ts';
@@ -119,7 +116,6 @@ export interface CompareDocumentsOptions {
   readonly at: RestoreTargetNamespace;
   /** The server's counter of documents, if it was read since the last write. */
   readonly tally?: number | undefined;
-  readonly pool: WorkerPool;
   readonly pace: RateLimiter;
   readonly signal: AbortSignal;
   readonly onDocuments: (documents: number, bytes: number) => void;
@@ -196,79 +192,25 @@ export function compareCollectionDigests(a: CollectionDigest, b: CollectionDiges
   return a.contentHash === b.contentHash ? null : 'content';
 }
 
-/** Counts and hashes the documents of a restored collection. */
+/** Counts and hashes the documents of a restored collection. To copy them for a worker thread would take as long as the hash does. */
 export async function readCollectionDigest(options: CollectionDigestOptions): Promise<CollectionDigest> {
-  const { client, collection, at, pool, pace, signal, onDocuments } = options;
-  const digest = new DocumentsDigest(
-    pool,
-    collection.contentHash === undefined ? 'murmur3' : hashKindOf(collection.contentHash),
-  );
+  const { client, collection, at, pace, signal, onDocuments } = options;
+  const hash = new ContentHash(collection.contentHash === undefined ? 'murmur3' : hashKindOf(collection.contentHash));
+  let documents = 0;
   const { name, ...place } = await findStorageNamespace(client, at, collection.type);
   const batchSize = batchSizeOf(collection.sizeBytes / Math.max(collection.documents, 1), batchBytesOf(client));
   const batches = readRawBatches({ client, ...place, collection: name, level: 'local', batchSize, signal });
   for await (const { array, free } of batches) {
     await pace.take(array.length, signal);
-    const { documents, bytes } = await digest.add(array);
+    let [count, bytes] = [0, 0];
+    eachBsonDocument(array, (from, to) => {
+      hash.add(array, from, to);
+      count += 1;
+      bytes += to - from;
+    });
     free();
-    onDocuments(documents, bytes);
+    documents += count;
+    onDocuments(count, bytes);
   }
-  return digest.end();
-}
-
-/** Hashes documents in the workers, as a server sends them. */
-export class DocumentsDigest {
-  readonly #pool: WorkerPool;
-  readonly #kind: HashKind;
-  readonly #hash: ContentHash;
-  readonly #digesting: Promise<DocumentHashResult>[] = [];
-  #slab: Buffer<ArrayBuffer>;
-  #bytes = 0;
-  #documents = 0;
-
-  constructor(pool: WorkerPool, kind: HashKind) {
-    this.#kind = kind;
-    this.#hash = new ContentHash(kind);
-    this.#pool = pool;
-    this.#slab = pool.slabs.take();
-  }
-
-  /** Adds the documents of a BSON array. Call it again only when it has resolved. */
-  async add(array: Buffer): Promise<{ readonly documents: number; readonly bytes: number }> {
-    const ends: number[] = [];
-    eachBsonDocument(array, (from, to) => ends.push(from, to));
-    let total = 0;
-    for (let index = 0; index < ends.length; index += 2) {
-      const [from, to] = [ends[index]!, ends[index + 1]!];
-      total += to - from;
-      if (to - from > BACKUP_CHUNK_BYTES) this.#hash.add(array.subarray(from, to));
-      else {
-        if (this.#bytes + to - from > BACKUP_CHUNK_BYTES) await this.#send();
-        array.copy(this.#slab, this.#bytes, from, to);
-        this.#bytes += to - from;
-      }
-    }
-    this.#documents += ends.length / 2;
-    return { documents: ends.length / 2, bytes: total };
-  }
-
-  async end(): Promise<CollectionDigest> {
-    await this.#send();
-    while (this.#digesting.length > 0) await this.#mergeNext();
-    this.#pool.slabs.give(this.#slab);
-    return { documents: this.#documents, contentHash: this.#hash.toString() };
-  }
-
-  async #send(): Promise<void> {
-    const job = this.#pool.run({ kind: 'digest', slab: this.#slab, bytes: this.#bytes, hash: this.#kind });
-    job.catch(() => undefined); // awaited in its turn
-    this.#digesting.push(job);
-    while (this.#digesting.length > this.#pool.size) await this.#mergeNext();
-    [this.#slab, this.#bytes] = [this.#pool.slabs.take(), 0];
-  }
-
-  async #mergeNext(): Promise<void> {
-    const { slab, lanes } = await this.#digesting.shift()!;
-    this.#hash.merge(lanes);
-    this.#pool.slabs.give(slab);
-  }
+  return { documents, contentHash: hash.toString() };
 }

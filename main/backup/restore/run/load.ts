@@ -13,7 +13,6 @@ import {
 } from '../../mongo/restore/load-collection.ts';
 import type { CollectionManifest } from '../../set/manifest.ts';
 import { createRateLimiter } from '../../workers/pace.ts';
-import { withWorkerPool } from '../../workers/worker-pool.ts';
 import type { RestorePlanData } from '../plan/choice.ts';
 import {
   isCollectionSkipped,
@@ -149,18 +148,16 @@ export async function compareBackupCollections(
   const { client, stagingNamespaceOf } = await openMongoRestoreContext(context, data);
   const { signal, untilContinued } = context;
   const pace = createRateLimiter({ ...data, untilContinued });
-  return withWorkerPool(async (pool) => {
-    const loaded = stored.filter(
-      (each) => !isCollectionSkipped(context, each) && collectionLoadFailure(context, each) === undefined,
-    );
-    // If these counters cannot be read, each collection reads its own later, and reports the error.
-    const plain = loaded.filter(({ type }) => type === 'collection').map(stagingNamespaceOf);
-    const tallies = await readDocumentCounts(client, plain).catch(() => null);
-    const compared = await eachStored(context, data, loaded, (collection, onDocuments) => {
-      const at = stagingNamespaceOf(collection);
-      const options = { client, collection, at, tally: tallies?.get(namespaceOf(at)), pool, pace, signal, onDocuments };
-      return compareDocuments(options, rejectedDocumentsOf(context, collection));
-    });
-    return { ...compared, collections: stored.length };
+  const loaded = stored.filter(
+    (each) => !isCollectionSkipped(context, each) && collectionLoadFailure(context, each) === undefined,
+  );
+  // If these counters cannot be read, each collection reads its own later, and reports the error.
+  const plain = loaded.filter(({ type }) => type === 'collection').map(stagingNamespaceOf);
+  const tallies = await readDocumentCounts(client, plain).catch(() => null);
+  const compared = await eachStored(context, data, loaded, (collection, onDocuments) => {
+    const at = stagingNamespaceOf(collection);
+    const options = { client, collection, at, tally: tallies?.get(namespaceOf(at)), pace, signal, onDocuments };
+    return compareDocuments(options, rejectedDocumentsOf(context, collection));
   });
+  return { ...compared, collections: stored.length };
 }

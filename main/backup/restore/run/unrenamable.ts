@@ -10,7 +10,6 @@ import { createCollection } from '../../../servers/mongo/collections/create-and-
 import { compareDocuments, restoreDocuments, readCollectionMetadata } from '../../mongo/restore/load-collection.ts';
 import type { CollectionManifest } from '../../set/manifest.ts';
 import { createRateLimiter } from '../../workers/pace.ts';
-import { withWorkerPool } from '../../workers/worker-pool.ts';
 import { type RestoredCollectionSpec, type RestorePlanData, isUnrenamableCollection } from '../plan/choice.ts';
 import {
   reportIndexBuildFailures,
@@ -73,7 +72,7 @@ async function makeOne(
   // Gone over again after an interruption, documents that are there already are refused, which is right.
   await restoreDocuments({ client, set, collection, to, signal, onDocuments }, metadata);
   const pace = createRateLimiter({ ...data, untilContinued: context.untilContinued });
-  await withWorkerPool((pool) => compareDocuments({ client, collection, at: to, pool, pace, signal, onDocuments }));
+  await compareDocuments({ client, collection, at: to, pace, signal, onDocuments });
   await reportIndexBuildFailures(context, to, await buildIndexes(client, to, metadata, signal));
   const expiry = collectionExpiryOf(metadata);
   if (expiry !== null) await enableCollectionTtl(client, to, { ...expiry, indexes: {} });

@@ -1,4 +1,4 @@
-// The tasks that work in a lent slab and hand it back. A worker runs them, or for a few bytes the main thread.
+// The task that works in a lent slab and hands it back. A worker runs it, or for a few bytes the main thread.
 
 import { hash } from 'node:crypto';
 import { freeChunk } from '../../kit/garbage.ts';
@@ -6,15 +6,7 @@ import { hashDocuments } from '../mongo/bson/content-hash.ts';
 import { compressChunk, decompressesWhole } from '../set/compression.ts';
 import { encryptChunk } from '../set/seal.ts';
 import { validateAndHashDocuments } from './validate-documents.ts';
-import type { DocumentHashResult, EncodedBackupChunk, WorkerThreadTask } from './tasks.ts';
-
-export function runDocumentHashTask({
-  slab,
-  bytes,
-  hash: kind,
-}: Extract<WorkerThreadTask, { kind: 'digest' }>): DocumentHashResult {
-  return { slab, lanes: hashDocuments(Buffer.from(slab.buffer, slab.byteOffset, bytes), 0, bytes, kind) };
-}
+import type { EncodedBackupChunk, WorkerThreadTask } from './tasks.ts';
 
 /** Makes a chunk as it is stored, in the memory it came in. */
 export function encodeBackupChunk(task: Extract<WorkerThreadTask, { kind: 'pack' }>): EncodedBackupChunk {
