@@ -1,5 +1,5 @@
 // Compares the keys of two deployments. It scans this side and reads each key on both, and then scans the other side for keys that this one
-// lacks. So the topologies need not be alike, and no list of all keys is held.
+// lacks, unless the counts prove that there is none. So the topologies need not be alike, and no list of all keys is held.
 
 import type { ComparisonRequest } from '../../../shared/contract/compare.ts';
 import type { KeptValueFormat } from '../../../shared/contract/redis/value-formats.ts';
@@ -94,6 +94,7 @@ async function compareDatabase(
   async function eachDifferent(
     keys: readonly Buffer[],
     onDifferent: (key: Buffer, here: ComparedKey | null, other: ComparedKey | null) => void,
+    onShared?: () => void,
   ): Promise<readonly Buffer[]> {
     const compared: Buffer[] = [];
     const [own, others] = await onBoth((reader, database) => reader.sizes(database, keys));
@@ -107,6 +108,7 @@ async function compareDatabase(
       for (const [index, key] of batch.entries()) {
         const [here, other] = [a![index] ?? null, b![index] ?? null];
         trackBufferBytesForGc(2 * (here?.dump?.length ?? 0));
+        if (here && other) onShared?.();
         if (isLeftOut(key, here)) continue;
         compared.push(key);
         if (differingAspect(here, other, expiryWithinMs) !== null) onDifferent(key, here, other);
@@ -151,14 +153,22 @@ async function compareDatabase(
     };
     await mapConcurrently(reader?.nodes ?? [], NODES_AT_ONCE, scanNode, signal);
   };
+  const counts = skipsExtra ? [] : await Promise.all(sides.map((walk, side) => walk?.count(databases[side]!)));
+  let onBothSides = 0;
   await scan(0, async (keys) => {
-    const compared = await eachDifferent(keys, (key, here, other) =>
-      suspects.add(reread, Buffer.from(key), key.length, [keyFingerprint(here), keyFingerprint(other)]),
+    const compared = await eachDifferent(
+      keys,
+      (key, here, other) =>
+        suspects.add(reread, Buffer.from(key), key.length, [keyFingerprint(here), keyFingerprint(other)]),
+      () => (onBothSides += 1),
     );
     for (const key of compared) partOf(key).compared += 1;
     findings.progress(keys.length);
   });
   if (skipsExtra) return;
+  // The scan has listed each key once. If the other side had no further key, and nobody has written since, a scan of it finds nothing.
+  if (counts[1]?.keys === onBothSides)
+    if ((await Promise.all(counts.map((count) => count?.isUnchanged(onBothSides)))).every(Boolean)) return;
   const extra = new ScanDeduplicator();
   await scan(1, async (keys) => {
     const areHere = (await sides[0]?.exist(databases[0], keys)) ?? [];

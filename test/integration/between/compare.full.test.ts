@@ -348,3 +348,21 @@ test('a long list shows where it differs, a stream its pending entries, and a pa
   const mistyped = await compare({ keys: 'same:*,smae:*' });
   assert.deepEqual([mistyped.verdict, mistyped.unread.map(({ where }) => where)], ['unproven', ['smae:*']]);
 });
+
+test('the other side is scanned only if it has more keys than those that both sides have', async () => {
+  drawLimits(0);
+  await Promise.all(spaces.flatMap((space) => space.clients.map((client) => client.flushall())));
+  const keys = Array.from({ length: 2000 }, (_, n) => `quiet:${n}`);
+  await Promise.all(spaces.flatMap((space) => keys.map((key) => space.of(key).set(key, 1))));
+  const scansOf = async (side: number) =>
+    /cmdstat_scan:calls=(\d+)/.exec(await spaces[side]!.clients[0]!.info('commandstats'))?.[1];
+  for (const here of [0, 1]) {
+    const before = await scansOf(1 - here);
+    assert.equal((await compare({ what: 'redis' }, here)).verdict, 'equal');
+    assert.equal(await scansOf(1 - here), before);
+  }
+  // Both sides still have the same number of keys.
+  await spaces[0]!.of('only:0').set('only:0', 1);
+  await spaces[1]!.of('only:1').set('only:1', 1);
+  await requireFound({ what: 'redis' }, ['missing key only:0', 'extra key only:1'], ({ name }) => name!);
+});

@@ -213,3 +213,64 @@ test('a walk does not take the keys of a restarted server for those that it bega
   });
   assert.deepEqual(answers, [true, false]);
 });
+
+for (const version of ['redis-8.8', 'valkey-9.1'] as const)
+  test(`a count stands only while nobody writes, also if the number of keys stays the same: ${version}`, async () => {
+    const { client, redis } = await single(version);
+    await client.mset(names(300).flatMap((name) => [name, 1]));
+    const keys = names(300).map((name) => Buffer.from(name));
+    const standsAfter = async (meanwhile: () => Promise<unknown>, claimed = keys.length) => {
+      const { value } = await walkingKeys([redis], signal, async (walk) => {
+        const count = await walk.count(0);
+        assert.equal(count.keys, 300);
+        await walk.read(0, keys);
+        await meanwhile();
+        return count.isUnchanged(claimed);
+      });
+      return value;
+    };
+    assert.equal(await standsAfter(() => client.get('key:1')), true);
+    assert.equal(await standsAfter(async () => undefined, keys.length + 1), false);
+    assert.equal(await standsAfter(() => client.rename('key:1', 'other')), false);
+    // SAVE resets the count of changes, so only the calls of RENAME show this write.
+    await client.save();
+    assert.equal(await standsAfter(() => client.rename('other', 'key:1').then(() => client.save())), false);
+  });
+
+test('a batch takes one PEXPIRETIME for each key of a quiet server, and never mixes two writes of a busy one', async () => {
+  const { client, redis } = await single('redis-8.8');
+  const atMs = Date.now() + 3_600_000;
+  // Long names make the server read a batch in many parts, between which it serves the other client.
+  const keys = names(1000, 'k'.repeat(2000));
+  const writeAll = (round: number) =>
+    client.eval(
+      "for _, key in ipairs(KEYS) do redis.call('SET', key, ARGV[1], 'PXAT', ARGV[2]) end",
+      keys.length,
+      ...keys,
+      `round ${round};`,
+      atMs + round,
+    );
+  await writeAll(0);
+  const readAll = async (some: readonly string[]) => {
+    await using reader = await KeyReader.open(redis, signal);
+    return await reader.read(
+      0,
+      some.map((key) => Buffer.from(key)),
+    );
+  };
+  assert.equal((await readAll(keys)).filter((key) => key?.expiresAtMs === atMs).length, 1000);
+  assert.match(await client.info('commandstats'), /cmdstat_pexpiretime:calls=1000,/);
+
+  let isWriting = true;
+  const writing = (async () => {
+    for (let round = 1; isWriting; round += 1) await client.set(keys[0]!, `round ${round};`, 'PXAT', atMs + round);
+  })();
+  try {
+    for (let turn = 0; turn < 20; turn += 1)
+      for (const key of await readAll(keys.map(() => keys[0]!)))
+        assert.equal(key!.expiresAtMs! - atMs, Number(/round (\d+);/.exec(key!.dump.toString('latin1'))![1]));
+  } finally {
+    isWriting = false;
+    await writing;
+  }
+});

@@ -139,7 +139,10 @@ export class KeyReader {
     };
     let left = [...keys.keys()];
     await this.patiently(async () => {
-      const homes = Map.groupBy(left, (index) => this.owners.of(keys[index]!));
+      const homes =
+        this.owners.isCluster || left.length === 0
+          ? Map.groupBy(left, (index) => this.owners.of(keys[index]!))
+          : new Map([[this.owners.of(keys[0]!), left]]);
       const asking = Array.from(homes, ([node, indexes]) => askNode(node, indexes, 'read'));
       await Promise.allSettled(asking);
       await Promise.all(asking);

@@ -18,7 +18,8 @@ import { parseInfo } from '../reading/parse-info.ts';
 import { readRedisWithRetry } from '../reading/read-with-retry.ts';
 import type { RedisAccess, RedisReading } from '../redis-access.ts';
 import { FAILOVER_PATIENCE_MS, KeyReader } from './key-reader.ts';
-import type { KeyPage, PageOptions } from './node-reader.ts';
+import { bulkStringBytes, type KeyPage, type PageOptions } from './node-reader.ts';
+import { parseWriteCounters, wereOnlyRead, WRITE_COUNTER_COMMANDS } from './write-counters.ts';
 import { callsIn } from '../traffic/command-stats.ts';
 
 const MAX_WALKS = 3;
@@ -82,6 +83,32 @@ class KeyWalk extends KeyReader {
 
   async databases(): Promise<readonly number[]> {
     return (await this.patiently(() => databasesInUse(this.redis, this.nodes))).map(({ database }) => database);
+  }
+
+  /**
+   * Counts the keys of a database. Its `isUnchanged` tells whether the database has provably kept just these keys since, and takes the
+   * number of keys that this walk has read meanwhile.
+   */
+  async count(database: number): Promise<{ readonly keys: number; isUnchanged(keysRead: number): Promise<boolean> }> {
+    // The counters come first, so they cover every write after DBSIZE.
+    const commands = [...WRITE_COUNTER_COMMANDS, ['DBSIZE']];
+    const look = async () => {
+      const send = ({ id }: RedisNode) => this.patiently(() => this.nodeReader(id, database, 'read').send(commands));
+      const replies = await Promise.all(this.nodes.map(send));
+      return {
+        counters: replies.map((own) => parseWriteCounters(own.slice(0, -1).map(bulkStringBytes))),
+        keys: replies.reduce((sum, own) => sum + (typeof own.at(-1) === 'number' ? Number(own.at(-1)) : Number.NaN), 0),
+      };
+    };
+    const before = await look();
+    const isMigrating = this.nodes.some(({ open }) => open.length > 0);
+    return {
+      keys: before.keys,
+      async isUnchanged(keysRead) {
+        const after = await look();
+        return !isMigrating && after.keys === before.keys && wereOnlyRead(before.counters, after.counters, keysRead);
+      },
+    };
   }
 
   /** Lists every chosen key that the node has from start to end. */

@@ -21,6 +21,7 @@ import { type KeyScanReply, KeyScanReplyReader } from '../wire/key-replies.ts';
 import { encodeRespCommand, encodeRespCommands, RespErrorReply } from '../wire/resp.ts';
 import { type StreamedBulkReply, withStreamedBulkReply } from '../wire/stream-reply.ts';
 import { ScanDeduplicator } from './recent-keys.ts';
+import { parseWriteCounters, wereOnlyRead, WRITE_COUNTER_COMMANDS } from './write-counters.ts';
 
 export interface NodeReaderOptions {
   readonly socket: RedisSocketOptions;
@@ -79,6 +80,9 @@ const COMMANDS = {
   size: keyCommand(['MEMORY', 'USAGE'], ['SAMPLES', '10000']),
 };
 const [ASKING, TIME] = [encodeRespCommand(['ASKING']), encodeRespCommand(['TIME'])];
+const COUNTERS = encodeRespCommands(WRITE_COUNTER_COMMANDS);
+/** For fewer keys, the counters cost more than they save. */
+const LEAST_KEYS_FOR_COUNTERS = 200;
 const NO_TOUCH = ['CLIENT', 'NO-TOUCH', 'ON'];
 
 const SILENCE_MS = 60_000;
@@ -106,6 +110,8 @@ export class NodeReader {
   #modes: readonly RedisCommand[] = [];
   /** The commands that the server has refused. A reading can do without them. */
   readonly #refused = new Set<'MEMORY' | 'PEXPIRETIME' | 'TIME' | 'DBSIZE'>();
+  /** False once a client has written during a reading. */
+  #isQuiet = true;
 
   constructor(options: NodeReaderOptions) {
     this.#options = options;
@@ -167,6 +173,11 @@ export class NodeReader {
    */
   async read(keys: readonly Buffer[], reads = 1): Promise<OrErrorReply<StoredKey | null>> {
     const [expiry, beganMs] = [await this.#expiryCommand(), performance.now()];
+    if (expiry === 'PEXPIRETIME' && this.#isQuiet && keys.length >= LEAST_KEYS_FOR_COUNTERS) {
+      const found = await this.#readIfQuiet(keys);
+      if (found !== null) return found;
+      this.#isQuiet = false;
+    }
     const asksTime = expiry === 'PTTL' && !this.#refused.has('TIME');
     const replies = await this.#sendForEach(keys, [expiry, 'DUMP', expiry], asksTime);
     const [sinceMs, passedMs] =
@@ -194,6 +205,23 @@ export class NodeReader {
       throw appError('conflict', 'redis.key-keeps-changing', { key: printableKeyName(again[0]!) });
     for (const [nth, each] of (await this.read(again, reads + 1)).entries()) found[changed[nth]!] = each;
     return found;
+  }
+
+  /** Reads each expiry once, between two readings of the server's counters. Null if they show a write, or if any reply is an error. */
+  async #readIfQuiet(keys: readonly Buffer[]): Promise<readonly (StoredKey | null)[] | null> {
+    if (this.#options.isAsking) return null;
+    const [out, infos] = [new RespCommandWriter(), WRITE_COUNTER_COMMANDS.length];
+    out.raw(COUNTERS);
+    this.#encodeForEach(out, keys, ['PEXPIRETIME', 'DUMP']);
+    out.raw(COUNTERS);
+    const replies = await this.#exchange(out.written(), 2 * (keys.length + infos));
+    const countersOf = (some: readonly KeyScanReply[]) => [parseWriteCounters(some.map(bulkStringBytes))];
+    if (replies.some((reply) => reply instanceof RespErrorReply)) return null;
+    if (!wereOnlyRead(countersOf(replies.slice(0, infos)), countersOf(replies.slice(-infos)), keys.length)) return null;
+    return keys.map((_, index) => {
+      const [atMs, dump] = [replies[infos + 2 * index] as number, bulkStringBytes(replies[infos + 2 * index + 1])];
+      return dump && atMs !== NO_KEY ? { dump, expiresAtMs: atMs === NO_EXPIRY ? null : atMs, expirySlackMs: 0 } : null;
+    });
   }
 
   /** Streams one value on a socket of its own. `use` gets null if the key does not exist. */
@@ -244,17 +272,21 @@ export class NodeReader {
     asksTime = false,
   ): Promise<readonly KeyScanReply[]> {
     const [out, { isAsking }, count] = [new RespCommandWriter(), this.#options, keys.length * names.length];
+    this.#encodeForEach(out, keys, names);
+    if (asksTime) out.raw(TIME);
+    const replies = await this.#exchange(out.written(), (isAsking ? 2 : 1) * count + Number(asksTime));
+    return isAsking ? replies.filter((_, index) => index % 2 === 1 || index === 2 * count) : replies;
+  }
+
+  #encodeForEach(out: RespCommandWriter, keys: readonly Buffer[], names: readonly (keyof typeof COMMANDS)[]): void {
+    const commands = names.map((name) => COMMANDS[name]);
     for (const key of keys)
-      for (const name of names) {
-        const [before, after] = COMMANDS[name];
-        if (isAsking) out.raw(ASKING);
+      for (const [before, after] of commands) {
+        if (this.#options.isAsking) out.raw(ASKING);
         out.raw(before);
         out.argument(key);
         if (after.length > 0) out.raw(after);
       }
-    if (asksTime) out.raw(TIME);
-    const replies = await this.#exchange(out.written(), (isAsking ? 2 : 1) * count + Number(asksTime));
-    return isAsking ? replies.filter((_, index) => index % 2 === 1 || index === 2 * count) : replies;
   }
 
   #exchange(bytes: Buffer, count: number): Promise<readonly KeyScanReply[]> {

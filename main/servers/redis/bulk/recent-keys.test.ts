@@ -30,3 +30,12 @@ test('a database that was nearly emptied is no longer covered once names were fo
   assert.ok(recent.covers(100_000));
   assert.ok(!recent.covers(3));
 });
+
+test('the latest 50,000 names are remembered through many windows, and no new name is taken for one of them', () => {
+  const recent = new ScanDeduplicator();
+  const nameOf = (index: number) => Buffer.from(index === 0 ? '' : `${'k'.repeat(index % 40)}${index}`);
+  for (let index = 0; index < 260_000; index += 1) {
+    assert.ok(recent.add(nameOf(index)));
+    if (index % 97 === 0) for (const back of [0, 49_999]) assert.ok(!recent.add(nameOf(Math.max(0, index - back))));
+  }
+});
