@@ -6,14 +6,14 @@ import { ledgersOfRequest, type RevertRequest } from '../../backup/revert.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
 import type { KeyFamilyName, CacheCandidates, CacheCandidate } from '../../../shared/contract/redis/cache-advice.ts';
 import type { RunbookContext } from '../../runbooks/engine/runbook.ts';
-import type { RedisAccess, RedisCommand } from '../../servers/redis/redis-access.ts';
+import type { RedisAccess } from '../../servers/redis/redis-access.ts';
 import { keyOwningPrimaries } from '../../runbooks/redis/matching-keys/preview.ts';
 import { databasesInUse } from '../../servers/redis/keys/databases.ts';
 import { keyFamilyPattern } from '../../servers/redis/keys/key-family.ts';
 import { parseRunbookParameters } from '../../runbooks/engine/planning.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
 import type { ReplacedData } from '../../../shared/model/runs/conclusion.ts';
-import { scanPages } from '../../servers/redis/keys/scan-pages.ts';
+import { scanNodeKeys } from '../../servers/redis/keys/scan-node.ts';
 
 /** Each kind of evidence is gathered for so long at most. */
 const GATHER_MS = 8000;
@@ -91,7 +91,7 @@ async function scanFamilies(
   redis: RedisAccess,
   declared: readonly KeyFamilyName[],
 ): Promise<{ readonly scanned: readonly ScannedFamily[]; readonly isWhole: boolean }> {
-  const { signal, profile } = context;
+  const { clock, signal, profile } = context;
   const owners = await keyOwningPrimaries(context);
   const own = profile.redis?.database;
   const databases = own === undefined ? await databasesInUse(redis, owners, { signal }) : [{ database: own }];
@@ -119,14 +119,21 @@ async function scanFamilies(
   }
 
   async function scan(database: number, nodeId: string): Promise<void> {
-    const send = (commands: readonly RedisCommand[]) =>
-      redis.inDatabase(database).pipeline(nodeId, commands, { signal });
-    for await (const { cursor, names } of scanPages(async (page) => (await send([page]))[0], { count: 500 })) {
-      const keys = names.borrowAll();
-      const ttls = await send(keys.map((key) => ['PTTL', key]));
-      for (const [index, key] of keys.entries()) if (ttls[index] !== -2) count(database, key, Number(ttls[index]) >= 0);
-      if (cursor !== '0' && performance.now() > endMs) return void (isWhole = false);
-    }
+    const sawAll = await scanNodeKeys({
+      redis: redis.inDatabase(database),
+      clock,
+      signal,
+      nodeId,
+      role: 'primary',
+      slots: null,
+      isUnsized: true,
+      goesOn: () => performance.now() < endMs,
+      onTotals: () => undefined,
+      onGroup(_stratum, { names }, facts) {
+        for (const [index, each] of facts.entries()) if (each) count(database, names.at(index), each.ttlMs !== null);
+      },
+    });
+    isWhole &&= sawAll;
   }
 
   await Promise.all(databases.flatMap(({ database }) => owners.map(({ id }) => scan(database, id))));
@@ -179,6 +186,9 @@ async function countWrites(
   const period = {
     what: 'redis',
     redisKeys: '*',
+    // Deletes would have the ledger read the backup for expiries, and the writes around the period are not counted here.
+    kinds: 'insert,update',
+    around: '5s',
     from: new Date(sinceMs).toISOString(),
     to: new Date(untilMs).toISOString(),
   };
