@@ -53,7 +53,9 @@ export async function judgeRestoredQueues(
   };
   // A key that the target cannot take counts too. Otherwise its queue would seem to lack nothing.
   const { limits: _limits, ...unlimited } = options;
-  if (effect !== 'leaves')
+  // Keys that stand alone are overwritten whatever the servers hold, so the backup and the servers need not be compared for them.
+  const isDecided = effect === 'leaves' || (effect === 'overwrites' && !queues.some(({ isLinked }) => isLinked));
+  if (!isDecided)
     await compareKeyNames(
       { ...unlimited, filter },
       {

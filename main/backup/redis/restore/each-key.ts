@@ -55,8 +55,8 @@ export interface KeyToRestore {
   readonly to: number;
 }
 
-/** Each file takes about 20 MB of memory. This thread encodes keys about as fast as two nodes take them. */
-const FILES_AT_ONCE = 2;
+/** Each file takes about 20 MB of memory. Each keeps one node busy, and a node that also feeds replicas is slower than this thread. */
+const FILES_AT_ONCE = 4;
 const REPORT_EVERY_MS = 50;
 /**
  * A chunk holds up to 200,000 small keys. Read in slices of about so many keys, their entries die young instead of filling the heap. The
