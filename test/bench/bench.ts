@@ -20,8 +20,8 @@ export interface BenchRow {
   readonly note?: string;
 }
 
-/** A benchmark with several measurements yields each row when it has it. */
-export type Bench = () => Promise<readonly BenchRow[]> | AsyncIterable<BenchRow>;
+/** A benchmark with several measurements yields each row when it has it. Only `main` is given a commit. */
+export type Bench = (against?: string) => Promise<readonly BenchRow[]> | AsyncIterable<BenchRow>;
 
 /** `--short` sets both variables, so that a benchmark of another commit inherits them. */
 export const scaled = (size: number): number => Math.ceil(size * Number(process.env['MARSAD_BENCH_SCALE'] ?? 1));

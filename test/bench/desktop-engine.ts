@@ -2,15 +2,18 @@
 
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { findEngine } from '../../main/cli/package/find-engine.mjs';
-import { ENGINE_FLAGS, ENGINE_MEMORY } from '../../main/kit/engine-memory.mjs';
 import type { EngineToShellMessage, ShellToEngineMessage } from '../../main/api/desktop/engine-messages.ts';
 import { createInMemoryWirePair } from '../../shared/wire/pipe-wire.ts';
 import { createRpcClient, type RpcClient } from '../../shared/wire/rpc-client.ts';
 
-export function startDesktopEngine(environment: NodeJS.ProcessEnv) {
-  const engine = fork(findEngine(join(import.meta.dirname, '../..'), 'desktop', process.execPath).file, {
+/** `tree` may be the checkout of another commit, whose engine then has that commit's flags. */
+export function startDesktopEngine(environment: NodeJS.ProcessEnv, tree = join(import.meta.dirname, '../..')) {
+  const load = createRequire(join(tree, 'package.json'));
+  const { findEngine } = load('./main/cli/package/find-engine.mjs');
+  const { ENGINE_FLAGS, ENGINE_MEMORY } = load('./main/kit/engine-memory.mjs');
+  const engine = fork(findEngine(tree, 'desktop', process.execPath).file, {
     execArgv: ['--no-warnings', ...ENGINE_FLAGS],
     env: { ...ENGINE_MEMORY, ...environment },
   });

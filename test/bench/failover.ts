@@ -80,7 +80,10 @@ async function longestGapMs(shop: Cluster, work: () => Promise<unknown>): Promis
  * A replica whose link is up, of the shard that failed over longest ago: a primary votes for the replicas of one and the same
  * primary only once in two node timeouts (cluster specification, "Replica election and promotion").
  */
-async function readyReplica(clients: ReadonlyMap<string, Redis>, lastUsed: Map<number, number>): Promise<string> {
+export async function readyReplica(
+  clients: ReadonlyMap<string, Redis>,
+  lastUsed: Map<number, number>,
+): Promise<string> {
   let ready: { readonly id: string; readonly firstSlot: number } | undefined;
   await waitFor(async () => {
     const found: { id: string; firstSlot: number }[] = [];

@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util';
 import { formatRow, type Bench, showProgress } from './bench.ts';
 
 const BENCHES: Readonly<Record<string, () => Promise<{ readonly bench: Bench }>>> = {
+  main: () => import('./main-jobs.ts'),
   desk: () => import('./desk/bench.ts'),
   'slot-map': () => import('./slot-map/slot-map.ts'),
   screens: () => import('./screens.ts'),
@@ -33,6 +34,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly bench: Bench }>>
   'revert-drop': async () => ({ bench: (await import('./backup/revert.ts')).drop }),
   'revert-flush': () => import('./backup/revert-flush.ts'),
   'revert-demo': () => import('./backup/revert-demo.ts'),
+  'revert-readme': () => import('./backup/revert-readme.ts'),
   near: () => import('./backup/near.ts'),
   tenfold: () => import('./backup/tenfold.ts'),
   compare: () => import('./backup/compare.ts'),
@@ -54,6 +56,12 @@ const {
   values: { against, short },
 } = parseArgs({ allowPositionals: true, options: { against: { type: 'string' }, short: { type: 'boolean' } } });
 const names = chosen.length > 0 ? chosen : Object.keys(BENCHES);
+/** `main` measures both engines itself, on the same servers. For any other benchmark, each commit runs its own. */
+const runsBothCommits = against !== undefined && !names.includes('main');
+if (against !== undefined && !runsBothCommits && names.length > 1) {
+  console.error('With --against, name either main alone or other benchmarks.');
+  process.exit(2);
+}
 if (short) {
   // These take ten times their usual data.
   process.env['MARSAD_BENCH_SCALE'] ??= names.some((name) => name.includes('tenfold')) ? '0.03' : '0.25';
@@ -71,8 +79,8 @@ for (const name of names) {
   showProgress(`${name} …`);
   const heartbeat = setInterval(showProgress, 30_000, `${name} is still running`);
   try {
-    if (against === undefined)
-      for await (const row of await (await load()).bench()) {
+    if (!runsBothCommits)
+      for await (const row of await (await load()).bench(against)) {
         rows.push(formatRow(row));
         showProgress(rows.at(-1)!.filter(Boolean).join(' | '));
       }
@@ -83,10 +91,9 @@ for (const name of names) {
   }
   clearInterval(heartbeat);
 }
-const HEAD =
-  against === undefined
-    ? ['what', 'Marsad', 'peer', 'ratio', 'bar', 'verdict', 'note']
-    : ['what', 'now', against, 'now ÷ then'];
+const HEAD = runsBothCommits
+  ? ['what', 'now', against, 'now ÷ then']
+  : ['what', 'Marsad', 'peer', 'ratio', 'bar', 'verdict', 'note'];
 print([HEAD, ...rows]);
 
 function print(table: readonly string[][]): void {

@@ -32,6 +32,8 @@ export interface BenchEngine {
   saving(): Promise<{ readonly rpoMs: number | null } & Partial<Look>>;
   /** Makes these calls of the contract, one after the other. */
   ask(...calls: readonly string[]): Promise<Measured & { readonly answers: readonly unknown[] }>;
+  /** Makes one call about its connection. */
+  call(name: string, input: object): Promise<any>;
   /** Connects a second deployment. */
   connect(options: TestProfileOptions): Promise<void>;
   compare(request: RpcRequestOf<'compare.watch'>): Promise<Measured & { readonly comparison: Comparison }>;
@@ -41,18 +43,21 @@ export interface BenchEngine {
   ): Promise<Measured & { readonly outputs: Record<string, string>; readonly stepMs: Record<string, number> }>;
 }
 
-export async function openEngine(lifetime: Lifetime, options: TestProfileOptions): Promise<BenchEngine> {
+export async function openEngine(lifetime: Lifetime, options: TestProfileOptions, tree?: string): Promise<BenchEngine> {
   const homes = ['CONFIG', 'DATA', 'STATE', 'CACHE'].map((name) => [`XDG_${name}_HOME`, join(options.folder, name)]);
   const {
     pid,
     page: app,
     stop,
-  } = startDesktopEngine({
-    ...process.env,
-    ...Object.fromEntries(homes),
-    MARSAD_PROGRAMS_DIR: programsFolder(),
-    NODE_COMPILE_CACHE: COMPILE_CACHE,
-  });
+  } = startDesktopEngine(
+    {
+      ...process.env,
+      ...Object.fromEntries(homes),
+      MARSAD_PROGRAMS_DIR: programsFolder(),
+      NODE_COMPILE_CACHE: COMPILE_CACHE,
+    },
+    tree,
+  );
   lifetime.add(stop);
   const { profileId } = await connectTestProfile(app, options);
   return {
@@ -67,6 +72,7 @@ export async function openEngine(lifetime: Lifetime, options: TestProfileOptions
       for (const name of calls) answers.push(await app.call(name, { profileId }));
       return { ...(await measure()), answers };
     },
+    call: (name, input) => app.call(name, { profileId, ...input }),
     connect: async (other) => void (await connectTestProfile(app, other)),
     async compare(request) {
       const measure = await beginMeasuring(pid);

@@ -37,13 +37,8 @@ export const bench: Bench = () =>
     const run = await seconds('run', () => runPlan(page));
     const ofRevert = await measureRevert();
     const worstRpo = rpo.worstMs / 1000;
-    const after = await readShop(demo);
-    assert.deepEqual(after.prices, before.prices);
-    const lost = [
-      ...[...before.orders, `${placedSince.insertedId}`].filter((id) => !after.orders.has(id)),
-      ...[...before.keys].filter((key) => !after.keys.has(key)),
-    ];
-    assert.deepEqual(lost, []);
+    before.orders.add(String(placedSince.insertedId));
+    assertShopIsBack(before, await readShop(demo));
 
     const measureRestore = await beginMeasuring(demo.pid);
     const restore = await seconds('restore', () =>
@@ -76,8 +71,15 @@ async function runPlan(page: Page): Promise<void> {
   assert.match(status!, /done|incomplete/, await page.locator('main').innerText());
 }
 
+type Shop = Awaited<ReturnType<typeof readShop>>;
+
+export function assertShopIsBack(before: Shop, after: Shop): void {
+  assert.deepEqual(after.prices, before.prices);
+  assert.deepEqual([...before.orders.difference(after.orders), ...before.keys.difference(after.keys)], []);
+}
+
 /** What the lab's clients neither change nor remove. */
-async function readShop(demo: Demo) {
+export async function readShop(demo: Demo) {
   const shop = demo.mongo.db('almashooq');
   const lasting =
     "local all = {} for _, key in ipairs(redis.call('keys', '*')) do if redis.call('ttl', key) == -1 then all[#all + 1] = key end end return all";

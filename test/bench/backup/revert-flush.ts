@@ -11,7 +11,7 @@ import { revertRows, RUNS, SCALE } from './revert.ts';
 const KEYS = 300_000 * SCALE;
 const AT_ONCE = 10_000;
 /** Sessions that expire, carts and counters. */
-const FILL = `for at = tonumber(ARGV[1]), tonumber(ARGV[2]) - 1 do
+export const FILL_KEYS = `for at = tonumber(ARGV[1]), tonumber(ARGV[2]) - 1 do
   if at % 3 == 0 then redis.call('SET', 'session:' .. at, string.rep(at .. ' ', 30), 'EX', 86400)
   elseif at % 3 == 1 then redis.call('HSET', 'cart:' .. at, 'user', at, 'sku', 'sku-' .. at % 9000, 'quantity', at % 5)
   else redis.call('SET', 'views:' .. at, at) end
@@ -24,7 +24,7 @@ export const bench: Bench = async () => {
     const { port } = await servers.redisNode({ settings: { 'enable-debug-command': 'local' } });
     const client = new Redis({ port });
     lifetime.add(() => client.disconnect());
-    for (let from = 0; from < KEYS; from += AT_ONCE) await client.eval(FILL, 0, from, from + AT_ONCE);
+    for (let from = 0; from < KEYS; from += AT_ONCE) await client.eval(FILL_KEYS, 0, from, from + AT_ONCE);
     const digest = await client.call('DEBUG', 'DIGEST');
     const folder = await servers.newFolder('console');
     const engine = await openEngine(lifetime, { folder, redisSeeds: [`127.0.0.1:${port}`] });
