@@ -4,8 +4,7 @@ import { isOlderVersion } from '../../../../shared/model/server-version.ts';
 import type { RedisShardManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { isValkeyRdbVersion } from '../../../servers/redis/rdb/rdb-grammar.ts';
-import { trackBufferBytesForGc } from '../../../kit/garbage.ts';
-import { readBackupFile } from '../../set/read-file.ts';
+import { readBackupFileStart } from '../../set/read-file.ts';
 import type { ReplicationFrame } from '../stream/frames.ts';
 import type { SlotRange } from '../../../../shared/slots.ts';
 
@@ -94,14 +93,13 @@ export async function readRdbSourceServer({
   };
 }
 
-/** A replay asks several times for each shard, and every reading unpacks a whole chunk. */
+/** A replay asks several times for each shard, and every reading fetches a whole chunk. */
 const heads = new WeakMap<OpenedBackup, Map<string, Buffer>>();
 
 async function readHead(set: OpenedBackup, file: string): Promise<Buffer> {
   const known = heads.get(set) ?? heads.set(set, new Map()).get(set)!;
-  for await (const bytes of known.has(file) ? [] : readBackupFile(set, file)) {
+  for await (const bytes of known.has(file) ? [] : readBackupFileStart(set, file)) {
     known.set(file, Buffer.from(bytes.subarray(0, HEAD_BYTES)));
-    trackBufferBytesForGc(bytes.length);
     break;
   }
   return known.get(file) ?? Buffer.alloc(0);
