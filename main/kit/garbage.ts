@@ -1,8 +1,8 @@
 // Collects garbage where V8 would choose a bad moment. `gc` is there where the engine was started with ENGINE_FLAGS.
 //
 // V8 clears away young objects when they fill its nursery, but the bytes of a buffer lie outside it and hardly count. A backup makes few objects
-// and hundreds of megabytes of buffers, so 60 MB of them would lie dead at a time. Those that come out of a socket cannot be freed by hand: the driver
-// never shows them.
+// and hundreds of megabytes of buffers, so V8 would go through the whole heap again and again, for a quarter more processor time. Those that come
+// out of a socket cannot be freed by hand: the driver never shows them.
 
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { HEAP_GROWTH } from './engine-memory.mjs';

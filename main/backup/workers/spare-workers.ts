@@ -5,8 +5,6 @@ import { Worker } from 'node:worker_threads';
 import type { ThreadPriority } from './thread-priority.ts';
 
 const WORKER = new URL('./worker.ts', import.meta.url);
-/** Workers allocate little but buffers. With a small nursery their memory is freed sooner. */
-const SMALL_NURSERY = { maxYoungGenerationSizeMb: 8 };
 const KEPT_MS = 10_000;
 
 /** Each with the timer that ends it. */
@@ -28,7 +26,7 @@ export const idleWorkerThreads = {
     // A thread keeps its priority for good, so the others would only hold memory.
     for (const [worker, kept] of spare) if (kept.priority !== priority) void end(worker);
     const [found] = spare.entries();
-    if (found === undefined) return new Worker(WORKER, { resourceLimits: SMALL_NURSERY, workerData: priority });
+    if (found === undefined) return new Worker(WORKER, { workerData: priority });
     const [worker, { timer }] = found;
     clearTimeout(timer);
     spare.delete(worker);
