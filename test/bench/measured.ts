@@ -33,7 +33,7 @@ export interface BenchEngine {
   /** Makes these calls of the contract, one after the other. */
   ask(...calls: readonly string[]): Promise<Measured & { readonly answers: readonly unknown[] }>;
   /** Makes one call about its connection. */
-  call(name: string, input: object): Promise<any>;
+  call<Answer>(name: string, input: object): Promise<Answer>;
   /** Connects a second deployment. */
   connect(options: TestProfileOptions): Promise<void>;
   compare(request: RpcRequestOf<'compare.watch'>): Promise<Measured & { readonly comparison: Comparison }>;
