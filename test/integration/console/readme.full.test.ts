@@ -60,3 +60,23 @@ test('the session of the README connects, backs up, reverts a mistake and restor
   const restored = mongo.db(databases.find(({ name }) => name.startsWith('shop__restore_'))!.name);
   assert.deepEqual(await restored.collection('products').distinct('price'), [5]);
 });
+
+test('the fault of the README is diagnosed and cured in the lines that it shows', async () => {
+  const own = await servers.mongoSet({ members: [{}] });
+  const cli = commandRunner(environmentOf(await servers.newFolder(), join(folder, 'lab')), after);
+  assert.equal((await cli(['connections', 'add', 'Locked', own.uri, '--environment', 'staging'])).code, 0);
+  await using primary = await own.connect();
+  await primary.db('admin').command({ fsync: 1, lock: true });
+  const [, shown] = /```console\s(.*?)```/s.exec(await readFile(join(REPOSITORY_ROOT, 'README.md'), 'utf8'))!;
+
+  const here = shown!.replaceAll('127.0.0.1:27017', own.seeds[0]!).replaceAll('almashooq-rs', own.name);
+  for (const [command, ...lines] of here
+    .split('$ marsad ')
+    .slice(1)
+    .map((part) => part.trimEnd().split('\n'))) {
+    const { stdout, stderr } = await cli(command!.split(' '));
+    for (const line of lines.map((each) => each.replace(/ {2}[\d.]+ s$/, '')).filter((each) => each.trim() !== '…'))
+      assert.ok((stdout + stderr).includes(line), `${line}\n${stdout}${stderr}`);
+  }
+  assert.notEqual((await primary.db('admin').command({ currentOp: 1 }))['fsyncLock'], true);
+});
