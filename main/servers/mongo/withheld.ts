@@ -27,7 +27,7 @@ const READ_BY: readonly (readonly [change: RegExp, read: Document])[] = [
 ];
 
 /** By client and question. Null: the server withholds what was asked. */
-const replies = new WeakMap<MongoClient, Map<string, Document | null>>();
+const replies = new WeakMap<MongoClient, Map<string, Promise<Document | null>>>();
 
 /** Those of the commands that the server withholds. Throws if it cannot be reached. */
 export async function withheldMongoCommands<Command extends string>(
@@ -65,12 +65,13 @@ export async function hasSnapshotReads(client: MongoClient): Promise<boolean> {
 }
 
 async function askOnce(client: MongoClient, database: string, question: Document): Promise<Document | null> {
-  const known = replies.get(client) ?? new Map<string, Document | null>();
+  const known = replies.get(client) ?? new Map<string, Promise<Document | null>>();
   replies.set(client, known);
   const key = JSON.stringify(question);
-  if (!known.has(key))
-    known.set(key, await client.db(database).command(question, { maxTimeMS: ASK_MS }).catch(replyOfError));
-  return known.get(key) as Document | null;
+  const reply = known.get(key) ?? client.db(database).command(question, { maxTimeMS: ASK_MS }).catch(replyOfError);
+  known.set(key, reply);
+  reply.catch(() => known.delete(key)); // its callers get the error
+  return reply;
 }
 
 /** Any other lasting error says nothing of what the server offers. */

@@ -50,14 +50,18 @@ interface Socket {
 
 /** Each question is sent once. A server that is busy or wants a password has not answered it, and is asked again. */
 export function createWithheldCheck({ call, infoOf }: Socket): (command: WithholdableRedisCommand) => Promise<boolean> {
-  const answers = new Map<string, boolean>();
+  const answers = new Map<string, Promise<boolean>>();
 
-  async function isRefused(command: Call): Promise<boolean> {
+  function isRefused(command: Call): Promise<boolean> {
     const key = command.join(' ');
     if (answers.has(key)) return answers.get(key)!;
-    const reply = await call(command);
-    if (!isRedisError(reply, 'BUSY', 'LOADING', 'NOAUTH')) answers.set(key, isRedisError(reply, 'withheld'));
-    return answers.get(key) ?? false;
+    const answer = call(command).then((reply) => {
+      if (isRedisError(reply, 'BUSY', 'LOADING', 'NOAUTH')) answers.delete(key);
+      return isRedisError(reply, 'withheld');
+    });
+    answers.set(key, answer);
+    answer.catch(() => answers.delete(key)); // its callers get the error
+    return answer;
   }
 
   return async (command) => {

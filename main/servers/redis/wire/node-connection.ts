@@ -91,7 +91,7 @@ export function openNodeConnection(
   let isClosed = false;
   let certificate: CertificateValidity | null = null;
   /** What this server says of commands that were asked after; forgotten with the socket, for it may be another version then. */
-  let infos = new Map<string, RedisCommandInfo | undefined>();
+  let infos = new Map<string, Promise<RedisCommandInfo | undefined>>();
   let withheldCheck: ReturnType<typeof createWithheldCheck> | undefined;
 
   /** A server at `maxclients` says so once and hangs up. Whichever command comes first takes that for its reply. */
@@ -231,15 +231,20 @@ export function openNodeConnection(
     }
   }
 
-  async function infoOf(redis: Redis, name: string): Promise<RedisCommandInfo | undefined> {
-    if (infos.has(name)) return infos.get(name);
+  function infoOf(redis: Redis, name: string): Promise<RedisCommandInfo | undefined> {
+    const known = infos;
+    const info = known.get(name) ?? readInfo(redis, name);
+    known.set(name, info);
+    info.catch(() => known.delete(name)); // its callers get the error
+    return info;
+  }
+
+  async function readInfo(redis: Redis, name: string): Promise<RedisCommandInfo | undefined> {
     if (isProxy() && !(await passes(['COMMAND', 'INFO', name]))) return undefined;
     const reply = (await redis.callBuffer('COMMAND', 'INFO', name).catch((error: unknown) => {
       if (!isCommandRefused(error)) throw error;
     })) as RedisBufferReply | undefined;
-    const info = parseCommandInfo(Array.isArray(reply) ? reply[0] : undefined);
-    infos.set(name, info);
-    return info;
+    return parseCommandInfo(Array.isArray(reply) ? reply[0] : undefined);
   }
 
   /** Its calls need no permit, because none of them can succeed in changing a server. */
