@@ -122,3 +122,15 @@ test('a revert of inserts has their number on its button', async () => {
   const { button } = (await bench.plan('backup.revert', window)).outcome!;
   assert.deepEqual(button, { key: 'deletes.documents', values: { count: 3 } });
 });
+
+test('a queue is found by its live fields among several collections that the backup has empty', async () => {
+  const names = ['first', 'mails', 'third'];
+  for (const name of names) await client.db('shop').createCollection(name);
+  await bench.take({ verify: 'false' });
+  await named('first').insertOne({ _id: 1, lockedAt: null });
+  await named('mails').insertOne({ _id: 1, lockedAt: null, nextRunAt: 1 });
+  const collections = names.map((name) => `shop.${name}`).join();
+  const said = liveWarningsOf(await bench.plan('backup.restore', { ...IN_PLACE, collections }));
+  assert.match(said, /queue shop\.mails/);
+  assert.doesNotMatch(said, /shop\.(?:first|third)/);
+});
