@@ -2,7 +2,7 @@
 // served a pop needs no watch.
 
 import { infoFieldsWithPrefix, parseInfo } from '../../servers/redis/reading/parse-info.ts';
-import { primariesOf } from '../../servers/redis/reading/read-with-retry.ts';
+import { JUST_READ_MS, primariesOf } from '../../servers/redis/reading/read-with-retry.ts';
 import type { ServerContext } from '../../steps/step.ts';
 import { CONSUMING_COMMAND } from '../redis-clients.ts';
 import { parseCommandStats } from '../../servers/redis/traffic/command-stats.ts';
@@ -31,7 +31,7 @@ export async function readConsumerEvidence({ redis, signal }: ServerContext): Pr
     const blocked = infoFieldsWithPrefix(info, 'blocked_clients')[0]?.[1];
     return { id, commands, isBlocked: Number(blocked) > 0, isUnknown: commands.length === 0 || blocked === undefined };
   }
-  const nodes = await Promise.all((await primariesOf(redis!)).map(({ id }) => readNode(id)));
+  const nodes = await Promise.all((await primariesOf(redis!, JUST_READ_MS)).map(({ id }) => readNode(id)));
   const hasPops = nodes.some(({ commands }) => commands.some((name) => CONSUMING_COMMAND.test(name)));
   return {
     hasPops,

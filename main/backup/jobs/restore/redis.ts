@@ -31,6 +31,7 @@ import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { RestoreWords } from '../word-keys.ts';
 import { RESTORED_QUEUES, withoutQueues } from '../../affected/restored-queues.ts';
 import { noteRegistrations } from '../../../inventory/affected/words.ts';
+import { JUST_READ_MS } from '../../../servers/redis/reading/read-with-retry.ts';
 import { decideQueues } from './queues.ts';
 import { noteComparison, type RestoreComparison } from '../../restore/run/comparison.ts';
 
@@ -89,11 +90,16 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
       const policy = wasBegun && conflict === 'fail' ? 'skip' : conflict;
       const redis = context.redis!;
       const whole = await decideQueues(context, data);
+      // After an outage or a crash, the last reading may show a server that was down.
+      const maxAgeMs = wasBegun ? 0 : JUST_READ_MS;
       const [evicted, counters, options, writer] = await Promise.all([
-        context.recorded(EVICTED) === undefined ? evictedKeysByNode(redis) : undefined,
+        context.recorded(EVICTED) === undefined ? evictedKeysByNode(redis, maxAgeMs) : undefined,
         !wasBegun && conflict !== 'replace' ? readRestoreCounters(redis) : undefined,
         keyRestoreOptions(context, data),
-        openRestoreWriter({ redis, clock: context.clock, signal: context.signal }, data.redis!.whenFull === 'go-on'),
+        openRestoreWriter(
+          { redis, clock: context.clock, signal: context.signal, maxAgeMs },
+          data.redis!.whenFull === 'go-on',
+        ),
       ]);
       if (evicted !== undefined) await context.record(EVICTED, evicted);
       if (counters !== undefined) await context.record(COUNTERS, counters);

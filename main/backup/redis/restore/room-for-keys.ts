@@ -46,8 +46,11 @@ async function readInfo(
 }
 
 /** Returns the count of each primary that tells it. */
-export async function evictedKeysByNode(redis: RedisAccess): Promise<Readonly<Record<string, number>>> {
-  const counts = (await primariesOf(redis)).map(async ({ id }) => {
+export async function evictedKeysByNode(
+  redis: RedisAccess,
+  maxAgeMs?: number,
+): Promise<Readonly<Record<string, number>>> {
+  const counts = (await primariesOf(redis, maxAgeMs)).map(async ({ id }) => {
     const evicted = numericInfoField(await readInfo(redis, id, 'stats'), 'evicted_keys');
     return evicted === null ? [] : [[id, evicted] as const];
   });

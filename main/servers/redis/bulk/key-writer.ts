@@ -23,6 +23,8 @@ export interface KeyWriterOptions {
    * all of it, and `beyond-limit` for one whose operator has accepted evictions.
    */
   readonly fills?: 'up-to-limit' | 'beyond-limit';
+  /** It may begin from a reading of this age. A failover since then counts as one during its first round, which is repeated. */
+  readonly maxAgeMs?: number;
 }
 
 const MAX_ROUNDS = 3;
@@ -40,8 +42,8 @@ export class KeyWriter {
   }
 
   static async open(options: KeyWriterOptions, known?: SlotOwners): Promise<KeyWriter> {
-    const { redis, clock, signal, fills } = options;
-    const reading = await retry(() => redis.read({ isExact: true }), WHILE_LATE);
+    const { redis, clock, signal, fills, maxAgeMs = 0 } = options;
+    const reading = await retry(() => redis.read({ isExact: true, maxAgeMs }), WHILE_LATE);
     const owners = known ?? new SlotOwners(redis, reading);
     known?.update(reading);
     const patiently = <Result>(work: () => Promise<Result>): Promise<Result> =>

@@ -16,8 +16,12 @@ export const WHILE_LATE = {
 } as const;
 
 /** Returns the first reading in which no node is late, or else the last. */
-export async function readRedisWithRetry(redis: RedisAccess, signal?: AbortSignal): Promise<RedisReading> {
-  const read = () => redis.read({ mayShare: true, ...(signal && { signal }) });
+export async function readRedisWithRetry(
+  redis: RedisAccess,
+  signal?: AbortSignal,
+  maxAgeMs?: number,
+): Promise<RedisReading> {
+  const read = () => redis.read({ mayShare: true, ...(signal && { signal }), ...(maxAgeMs && { maxAgeMs }) });
   let last: Promise<RedisReading> | undefined;
   const isOnTime = async () =>
     Object.values((await (last = read())).nodes).every(({ presence }) => presence !== 'late');
@@ -25,8 +29,11 @@ export async function readRedisWithRetry(redis: RedisAccess, signal?: AbortSigna
   return last!;
 }
 
+/** A run has read the nodes for its harm check just before an act. A reading of this age saves the act a round trip. */
+export const JUST_READ_MS = 1000;
+
 /** The nodes that take keys. */
-export async function primariesOf(redis: RedisAccess): Promise<readonly RedisNode[]> {
-  const shards = shardsInUse(await readRedisWithRetry(redis));
+export async function primariesOf(redis: RedisAccess, maxAgeMs?: number): Promise<readonly RedisNode[]> {
+  const shards = shardsInUse(await readRedisWithRetry(redis, undefined, maxAgeMs));
   return shards.flatMap(({ primary }) => (primary.presence === 'live' ? [primary] : []));
 }
