@@ -4,6 +4,7 @@
 import { isRunActive, type RunState, type RunsState, type RunSummary } from '../../shared/model/run.ts';
 import { hasSlot, SLOT_COUNT, slotsInRanges, toSlotRanges, type SlotRange } from '../../shared/slots.ts';
 import { shippedRunbookIdOfRun } from '../../shared/runbook-id.ts';
+import type { RestoreRun } from '../../shared/timeline/restored-since.ts';
 import { REMOVED_SERVER_RETENTION_MS } from './areas/rows.ts';
 
 export interface RunTopologyChanges {
@@ -11,8 +12,7 @@ export interface RunTopologyChanges {
   readonly slots: readonly RunSlotMigration[];
   /** Ids of nodes that a run made leave their cluster. */
   readonly removed: readonly string[];
-  /** When the last restore ended. */
-  readonly restoredMs?: number;
+  readonly restores?: readonly RestoreRun[];
   /** When a lab last undid its own faults, which explain the changes of primary until then. */
   readonly labUndoneMs?: number | undefined;
   /** True for a collection whose drop is a lab's own tidying. */
@@ -45,15 +45,13 @@ export function topologyChangesByRuns(
     .filter((run) => run.profileId === profileId && !run.dryRun && run.status !== 'interrupted')
     .filter(({ endedMs }) => endedMs === null || nowMs - endedMs < REMOVED_SERVER_RETENTION_MS)
     .map(({ id }) => stateOf(id));
-  const restores = states.flatMap(({ run }) =>
-    run.runbookId === 'backup.restore' && run.status === 'done' ? (run.endedMs ?? []) : [],
-  );
+  const restores = states.flatMap(({ run }) => (run.restored ? run : []));
   const changing = states.flatMap(({ run, plan }) =>
     (plan.effect === 'write' || plan.effect === 'destroy') && !plan.onlyWatches ? run : [],
   );
   return {
     ...(changing.length > 0 && { changing }),
-    ...(restores.length > 0 && { restoredMs: Math.max(...restores) }),
+    ...(restores.length > 0 && { restores }),
     slots: states.filter(({ run }) => isRunActive(run.status)).flatMap(slotWork),
     removed: states.flatMap(({ plan }) => plan.changes.flatMap(({ removes }) => removes ?? [])),
   };

@@ -6,7 +6,7 @@ import type { ErrorData } from '../errors.ts';
 import type { Catalogue, Language, Text } from '../text.ts';
 import type { FleetSubsystem } from './health.ts';
 import type { FailedRunAftermath } from './runs/aftermath.ts';
-import type { ConclusionDetails } from './runs/conclusion.ts';
+import type { ConclusionDetails, RestoredData } from './runs/conclusion.ts';
 import type { Progress } from './runs/progress.ts';
 
 /** A form field of a runbook; `kind` chooses the control that offers what is really there. */
@@ -270,6 +270,7 @@ export interface RunSummary {
   readonly awaitsAnswer?: boolean;
   /** It found nothing to change. The status is `done`, because programs read that as success. */
   readonly changedNothing?: true;
+  readonly restored?: RestoredData;
   readonly startedMs: number;
   readonly endedMs: number | null;
   /** Whose hands it is in now: a hand-over and a resumption change it. */

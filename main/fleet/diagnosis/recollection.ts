@@ -1,6 +1,7 @@
 // Adds to a poll what no server reports any more: the servers that have left the topology, the data that was deleted or overwritten,
 // the symptoms that another console has had the time to see, and whose lookups a low hit rate counts.
 
+import { isRestoredSince } from '../../../shared/timeline/restored-since.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { FleetState, LookupOwner } from '../../../shared/model/fleet.ts';
@@ -152,13 +153,13 @@ export class Recollection {
   addTo(state: FleetState, views?: ServerViews): FleetState {
     const { memory, work, report } = this.#sources;
     if (memory === undefined) return state;
-    const { removed = [], restoredMs = 0, changing = [], labUndoneMs, isScratch } = work?.() ?? {};
+    const { removed = [], restores = [], changing = [], labUndoneMs, isScratch } = work?.() ?? {};
     const outsiders = memory.outsidersOf(state, removed);
     const outside = views?.outside;
     for (const each of outsiders)
       if (outside && belongsToTopology(each, outside, state)) memory.dismissServer(each.address).catch(report);
     const losses = this.#losses?.filter(
-      ({ database, atMs }) => atMs > Math.max(restoredMs, memory.dismissed()[`${database}.data-lost`] ?? 0),
+      (loss) => loss.atMs > (memory.dismissed()[`${loss.database}.data-lost`] ?? 0) && !isRestoredSince(restores, loss),
     );
     const nowMs = state.clock.atMs;
     const tallyEvents = memory
@@ -168,9 +169,9 @@ export class Recollection {
           atMs >
             Math.max(
               nowMs - EVENT_SHOWN_MS,
-              restoredMs,
               memory.dismissed()[`${area}.${kind === 'cursors-lost' ? kind : 'data-deleted'}`] ?? 0,
             ) &&
+          !isRestoredSince(restores, { database: area, atMs }) &&
           !(kind === 'new-primary' && labUndoneMs && labUndoneMs + POLL_MS >= fromMs) &&
           !(kind === 'dropped' && isScratch && names?.every(isScratch)) &&
           !changing.some(({ startedMs, endedMs }) => startedMs <= atMs && (endedMs ?? nowMs) + POLL_MS >= fromMs),

@@ -37,6 +37,7 @@ export interface ConclusionDetails {
   readonly changedNothing?: true;
   readonly views?: readonly SuggestedView[];
   readonly replaced?: ReplacedData;
+  readonly restored?: RestoredData;
   /** The figures are in the readings of the last acts, so those stand below the sentence. */
   readonly showsActs?: boolean;
   /** The steps are the result, as in a health check, so they are not folded. */
@@ -44,6 +45,9 @@ export interface ConclusionDetails {
   /** The MongoDB users for which the run has generated a password, as `database.name`. */
   readonly newUsers?: readonly string[];
 }
+
+/** The patterns of the collections and keys that a restore has brought back, by their names in the backup. */
+export type RestoredData = Readonly<Record<'mongo' | 'redis', readonly string[]>>;
 
 /** MongoDB data that a run has replaced. A cache may still hold copies of it. */
 export interface ReplacedData {

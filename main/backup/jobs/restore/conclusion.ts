@@ -38,7 +38,16 @@ export function recordRestoredCollections(
   });
 }
 
-export function concludeRestore(
+export function concludeRestore(data: RestorePlanData, run: EndedRun): RunConclusion | undefined {
+  const { mongo, redis } = data;
+  const collections = mongo?.only
+    ? [...mongo.only, ...(mongo.younger ?? [])]
+    : mongo?.databases.map((name) => `${name}.*`);
+  const result = resultOf(data, run);
+  return result && { ...result, restored: { mongo: collections ?? [], redis: redis ? [redis.keys ?? '*'] : [] } };
+}
+
+function resultOf(
   { mongo }: RestorePlanData,
   { outputs: { restored }, measures, recorded }: EndedRun,
 ): RunConclusion | undefined {

@@ -257,6 +257,7 @@ export function applyJournalEntry(record: RunRecord, entry: JournalEntry): RunRe
         endedMs: atMs,
         error: entry.error,
         ...(conclusion?.changedNothing && { changedNothing: true as const }),
+        ...(conclusion?.restored && { restored: conclusion.restored }),
       };
       return withStatus({ ...ended, state: reported, auditHead }, entry.status, end);
     }
@@ -293,7 +294,9 @@ export function isRunHalfDone(record: RunRecord): boolean {
 function withStatus(
   record: RunRecord,
   status: RunStatus,
-  change: Partial<Pick<RunSummary, 'endedMs' | 'error' | 'operator' | 'awaitsAnswer' | 'changedNothing'>> = {},
+  change: Partial<
+    Pick<RunSummary, 'endedMs' | 'error' | 'operator' | 'awaitsAnswer' | 'changedNothing' | 'restored'>
+  > = {},
 ): RunRecord {
   const { isUndoing, isCleaning, isDamaged } = record;
   const state = { ...record.state, run: { ...record.state.run, status, ...change } };

@@ -27,6 +27,7 @@ import { TIMELINE_POLL_INTERVAL_MS } from './use-timeline.ts';
 import en from './en.json';
 import { dismissProblem, ProblemEffects } from '../../fleet/ProblemCard.tsx';
 import { isRevertibleLoss } from '../../../../shared/model/health.ts';
+import { isRestoredSince } from '../../../../shared/timeline/restored-since.ts';
 import { groupProblemsByCause } from '../../../../shared/texts/problem-order.ts';
 import { useNow } from '../../../stores/now-store.ts';
 
@@ -36,19 +37,16 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
   const profileId = useShownProfileId();
   const remembered = `marsad.loss-seen.${profileId}`;
   const [, setSeen] = useState(0);
-  const restoredMs = useStream('runs.watch', {}, ({ data }) =>
-    Object.values(data?.runs ?? {})
-      .filter((run) => run.profileId === profileId && !run.dryRun && run.runbookId === 'backup.restore')
-      .reduce((last, run) => (run.status === 'done' ? Math.max(last, run.endedMs ?? 0) : last), 0),
-  );
-  const sinceMs = Math.max(restoredMs, Number(localStorage.getItem(remembered)));
+  const runs = useStream('runs.watch', {}, ({ data }) => data?.runs);
+  const restores = Object.values(runs ?? {}).filter((run) => run.profileId === profileId);
+  const seenMs = Number(localStorage.getItem(remembered));
   const read = (signal: AbortSignal) => call('timeline.losses', { profileId }, { signal });
   const losses = useStream('fleet.watch', { profileId }, ({ data }) => data?.losses);
   const problems = useStream('fleet.watch', { profileId }, ({ data }) => data?.problems);
   const groups = groupProblemsByCause(problems ?? {}).filter(({ problem }) => isRevertibleLoss(problem));
   // The store also has marks while no server is connected, or continuous backup is off.
   const stored = usePolledQuery(losses ? null : profileId, '', read, TIMELINE_POLL_INTERVAL_MS);
-  const recent = (losses ?? stored ?? []).filter(({ atMs }) => atMs > sinceMs);
+  const recent = (losses ?? stored ?? []).filter((loss) => loss.atMs > seenMs && !isRestoredSince(restores, loss));
   const marks = eventsOfLastAccident(recent);
   const ids = marks.map(dataLossEventId);
   const together = usePolledQuery(

@@ -1,0 +1,19 @@
+// Tells which losses a later restore has dealt with, so that the Overview stops reporting those and keeps the others. Pure.
+
+import type { RunSummary } from '../model/run.ts';
+import type { DataLossEvent } from '../model/timeline.ts';
+import { matchesWildcard } from '../name-patterns.ts';
+
+export type RestoreRun = Pick<RunSummary, 'status' | 'endedMs' | 'restored'>;
+type Loss = Pick<DataLossEvent, 'database' | 'atMs' | 'collections' | 'families'>;
+
+/** A loss without names, such as a flush, is dealt with only by a restore of all keys, or by any restore of MongoDB. */
+export function isRestoredSince(runs: readonly RestoreRun[], { database, atMs, collections, families }: Loss): boolean {
+  const meets = (restored: string): boolean =>
+    database === 'redis'
+      ? restored === '*' || families !== undefined
+      : (collections ?? ['*']).some((lost) => matchesWildcard(restored, lost) || matchesWildcard(lost, restored));
+  return runs.some(
+    ({ status, endedMs, restored }) => status === 'done' && endedMs! >= atMs && restored?.[database].some(meets),
+  );
+}
