@@ -224,6 +224,11 @@ export interface Job<Context, Parameters extends z.ZodType, Data> {
    */
   collections?(data: Data): readonly string[];
   /**
+   * Returns patterns of the namespaces that the plan may write to, where only the run finds the exact `collections`. The timeline takes a loss
+   * elsewhere for a client's. Without both, it takes every loss during the run for the run's. Pure, like `steps`.
+   */
+  writesWithin?(data: Data): readonly string[];
+  /**
    * Returns the MongoDB privilege actions that the user needs on each of `collections`. A runbook that declares them changes nothing else, so it
    * also runs for a user who may not write the lease. Pure, like `steps`.
    */

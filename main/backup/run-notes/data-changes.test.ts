@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { restoreNamespacePatterns } from '../mongo/in-place/restore-names.ts';
 import type { NamedEvent } from '../revert/ledger/saved-events.ts';
 import { hashedNames, runThatWrote } from './data-changes.ts';
 
@@ -28,4 +29,19 @@ test('a run on a part of a family owns the writes to that part', () => {
 
 test('a flush during a restore of all keys is not that restore’s', () => {
   assert.deepEqual([ownerOf(FLUSH, '*', 'backup.restore'), ownerOf(FLUSH, '*', 'redis.command')], [undefined, 'run']);
+});
+
+test('a drop beside a restore or during a revert is a client’s', () => {
+  const ownsDrop = (runbookId: string, patterns: readonly string[], collection: string): boolean => {
+    const run = { runId: 'run', runbookId, operator: 'dba', fromMs: 100_000, toMs: 101_000 };
+    const drop: NamedEvent = { ...FLUSH, database: 'mongo', kind: 'drop', collections: [collection] };
+    return runThatWrote([{ ...run, redis: [], mongo: hashedNames('run', patterns) }], drop) !== undefined;
+  };
+  const owned = (isInPlace: boolean): string[] =>
+    ['shop.orders', 'shop.__restore_1234abcd.orders', 'shop__restore_1234abcd.*', 'shops.orders'].filter((name) =>
+      ownsDrop('backup.restore', restoreNamespacePatterns(['shop'], isInPlace), name),
+    );
+  assert.deepEqual(owned(false), ['shop.__restore_1234abcd.orders', 'shop__restore_1234abcd.*']);
+  assert.deepEqual(owned(true), ['shop.orders', ...owned(false)]);
+  assert.equal(ownsDrop('backup.revert', ['shop.orders'], 'shop.orders'), false);
 });

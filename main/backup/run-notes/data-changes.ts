@@ -18,6 +18,8 @@ const CLOCK_SLACK_MS = 2000;
 
 /** No other run sends a flush, whichever keys it changes. */
 const FLUSHING_RUNBOOK = 'redis.command';
+/** It names the collections that it writes to, and never drops one. */
+const NEVER_DROPPING_RUNBOOK = 'backup.revert';
 
 /** The patterns of the collections and keys that a run changes. */
 export type DataChangeScope = Readonly<Record<DataLossEvent['database'], readonly string[]>>;
@@ -109,6 +111,7 @@ export function runThatWrote(notes: readonly DataChangeNote[], event: NamedEvent
     return (
       covers(note, burst ?? { fromMs: atMs, toMs }) &&
       (!kind.startsWith('flush') || note.runbookId === FLUSHING_RUNBOOK) &&
+      (!kind.startsWith('drop') || note.runbookId !== NEVER_DROPPING_RUNBOOK) &&
       (event.collections ?? event.families ?? ['']).every(isOwn)
     );
   });

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { createBackupTimelineReader } from '../../../main/backup/timeline.ts';
-import { dataLossEventId } from '../../../shared/timeline/marks.ts';
+import { dataLossEventId, isByClients } from '../../../shared/timeline/marks.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { assertDone, startBench } from '../../fixtures/bench/start-bench.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -26,7 +26,8 @@ async function heldRevert(t, name, fill) {
   await fill(redis.multi().set('settings', 'o')).exec();
   const keys = (await redis.keys('*')).toSorted();
   const products = client.db(name).collection('products');
-  await products.insertMany(Array.from({ length: 300 }, (_, _id) => ({ _id, price: 5 })));
+  for (const each of [products, client.db(name).collection('other')])
+    await each.insertMany(Array.from({ length: 300 }, (_, _id) => ({ _id, price: 5 })));
   const mongo = { seeds: set.seeds, replicaSet: set.name };
   const dataFolder = await servers.newFolder();
   const bench = await startBench({ dataFolder, lifetime, mongo, redisSeeds: [`127.0.0.1:${port}`] });
@@ -38,8 +39,11 @@ async function heldRevert(t, name, fill) {
   await products.updateMany({}, { $set: { price: 0 } }, { writeConcern: { w: 'majority' } });
   assertDone(await bench.run('backup.oplog-slice'));
   await settledMs();
-  const asked = { profileId: 'bench', lengthMs: Date.now() - fromMs + 1000, patienceMs: 60_000 };
-  const { marks } = await createBackupTimelineReader({ ...bench.context, lifetime })(bench.catalogue, asked);
+  async function marksNow() {
+    const asked = { profileId: 'bench', lengthMs: Date.now() - fromMs + 1000, patienceMs: 60_000 };
+    return (await createBackupTimelineReader({ ...bench.context, lifetime })(bench.catalogue, asked)).marks;
+  }
+  const marks = await marksNow();
   assert.equal(marks.length, 2);
 
   const session = client.startSession();
@@ -58,18 +62,25 @@ async function heldRevert(t, name, fill) {
     assert.deepEqual(await held(), { keys, wrongPrices: 0 });
     return run.status;
   }
-  return { bench, runId, redis, held, finish };
+  return { bench, runId, redis, held, finish, marksNow };
 }
 
 test('flushed keys come back while the documents are reverted, and the queues follow the documents', async (t) => {
-  const { bench, runId, redis, held, finish } = await heldRevert(t, 'plain', (multi) =>
+  const { bench, runId, redis, held, finish, marksNow } = await heldRevert(t, 'plain', (multi) =>
     multi.rpush('queue:mail:1', 'job').rpush('queue:mail:2', 'job'),
   );
   await waitFor(async () => (await redis.get('settings')) === 'old', { what: 'the key that is no queue' });
   await delay(GRACE_MS);
   const { keys, wrongPrices } = await held();
   assert.deepEqual([keys, wrongPrices > 0], [['settings'], true]);
+  await client
+    .db('plain')
+    .collection('other')
+    .updateMany({}, { $set: { price: 0 } }, { writeConcern: { w: 1 } });
   assert.equal(await finish(), 'done');
+  assertDone(await bench.run('backup.oplog-slice'));
+  const during = (await marksNow()).find(({ collections }) => collections?.includes('plain.other'));
+  assert.equal(isByClients(during), true, 'a client’s accident during the revert is not the run’s');
 
   await bench.run('backup.revert', { undo: runId });
   assert.deepEqual(await held(), { keys: [], wrongPrices: 300 });

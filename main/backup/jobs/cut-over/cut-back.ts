@@ -12,7 +12,11 @@ import {
   swapInRestoredCollections,
   type CutOverOptions,
 } from '../../mongo/in-place/put-in-place.ts';
-import { preRestoreCollectionName, stagingCollectionName } from '../../mongo/in-place/restore-names.ts';
+import {
+  restoreNamespacePatterns,
+  preRestoreCollectionName,
+  stagingCollectionName,
+} from '../../mongo/in-place/restore-names.ts';
 import { awaitMajority } from '../../mongo/in-place/restored-record.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
 import { readCollectionTotals } from '../../../servers/mongo/collections/collection-totals.ts';
@@ -53,6 +57,11 @@ export const cutBackJob = defineJob({
     };
   },
   holds: () => ['mongo'],
+  writesWithin: ({ placements }: CutBackPlanData) =>
+    restoreNamespacePatterns(
+      placements.map(({ database }) => database),
+      true,
+    ),
   about: ({ id, placements }: CutBackPlanData) => ({ restore: id, collections: placements.map(namespaceOf) }),
   conclude: ({ placements }: CutBackPlanData) => ({
     sentence: text('result', { names: someOf(placements.map(namespaceOf), 3) }),

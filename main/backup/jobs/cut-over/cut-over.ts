@@ -11,7 +11,11 @@ import {
   type CutOverPlanData,
 } from '../../mongo/in-place/cut-over-plan.ts';
 import { requireFreeStagingNames, moveToTargetDatabase } from '../../mongo/in-place/move-collection.ts';
-import { preRestoreCollectionName, stagingCollectionName } from '../../mongo/in-place/restore-names.ts';
+import {
+  restoreNamespacePatterns,
+  preRestoreCollectionName,
+  stagingCollectionName,
+} from '../../mongo/in-place/restore-names.ts';
 import {
   copyToFinalNamespace,
   isCollectionCopied,
@@ -114,6 +118,11 @@ export const cutOverJob = defineJob({
     };
   },
   holds: () => ['mongo'],
+  writesWithin: ({ entries, copies = [] }: CutOverPlanData) =>
+    restoreNamespacePatterns(
+      [...entries, ...copies].map(({ database }) => database),
+      true,
+    ),
   about: ({ id, entries, copies = [] }: CutOverPlanData) => ({
     restore: id,
     collections: [...entries, ...copies].map(namespaceOf),

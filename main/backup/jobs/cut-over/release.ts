@@ -44,6 +44,10 @@ interface ReleaseData {
 
 export const dropRestoreLeftoversJob = defineJob({
   intends: () => ['removes-documents'],
+  writesWithin: ({ collections, databases }: ReleaseData) => [
+    ...collections.map(namespaceOf),
+    ...databases.map((name) => `${name}.*`),
+  ],
   parameters: z.strictObject({
     restored: parameter(z.string().min(1).max(100), { kind: 'mongo-restored' }),
     what: z.enum(LEFTOVER_KINDS).default('kept'),

@@ -7,6 +7,7 @@ import { restoreTargetDatabases, type RestorePlanData } from '../../restore/plan
 import { RestoreParameters } from '../../restore/plan/parameters.ts';
 import { openPlannedBackup } from '../../stores/planned-copy.ts';
 import { damagedBackupError } from '../../verify/verify-set.ts';
+import { restoreNamespacePatterns } from '../../mongo/in-place/restore-names.ts';
 import { type ActStep, type Step, defineJob } from '../job.ts';
 import {
   writablePrimaryCheck,
@@ -54,6 +55,8 @@ export const restoreJob = defineJob({
     ...(redis ? (['removes-keys'] as const) : []),
     ...(redis?.whenFull === 'go-on' ? (['evicts-keys'] as const) : []),
   ],
+  writesWithin: ({ mongo }: RestorePlanData) =>
+    mongo ? restoreNamespacePatterns(restoreTargetDatabases(mongo), mongo.mode === 'in-place') : [],
   parameters: RestoreParameters,
   plan: planRestore,
   conclude: concludeRestore,

@@ -61,6 +61,8 @@ export interface RevertPlanData {
   readonly changed?: Readonly<Record<TimelineDatabaseKind, readonly string[]>> & {
     readonly written: readonly SampledCollection[];
   };
+  /** Of an undo: the collections to which that run wrote. */
+  readonly undone?: readonly string[];
   /** Says which writes to MongoDB's queues it keeps. */
   readonly leftOfQueues?: Wording;
 }
@@ -170,6 +172,7 @@ export async function planRevert(context: JobContext, typed: RevertRequest): Pro
     data: {
       asked,
       changed: changedBy(asked, [...ledgers, ...windowLedgers]),
+      ...(asked.undo && databases.includes('mongo') && { undone: await collectionsOfRun(context, asked.undo) }),
       ...(leftOfQueues && { leftOfQueues }),
       running: running ?? [],
       ...(undos.length > 0 && { undos }),
@@ -231,6 +234,13 @@ async function undosOfTakenWrites(
       .flatMap((group) => undoThatBroughtBack(reverts, group, group.kind === 'drop' ? undefined : group.shapeId) ?? []);
   });
   return [...new Set((await Promise.all(undos)).flat())];
+}
+
+/** Empty if the run has left no summary. */
+async function collectionsOfRun({ backups, profile }: JobContext, run: string): Promise<readonly string[]> {
+  const reverts = await readRevertSummaries(backups, profile.id, 'mongo').catch(() => []);
+  const { pending, families = {} } = reverts.find(({ runId }) => runId === run) ?? {};
+  return pending?.containers ?? Object.keys(families);
 }
 
 async function titleOfUndo({ backups, profile }: JobContext, run: string, parts: readonly RevertPart[]): Promise<Text> {

@@ -56,6 +56,7 @@ export const revertJob = defineJob({
     databases.flatMap((each): DeclaredSideEffect[] =>
       each === 'redis' ? ['removes-keys'] : ['removes-documents', 'changes-collections'],
     ),
+  writesWithin: ({ undone, changed }: RevertPlanData) => undone ?? changed?.mongo ?? [],
   database: ({ redisDatabase }: RevertPlanData) => redisDatabase,
   steps: (data: RevertPlanData) => [...checksOf(data), ...data.databases.map((database) => revertIn(database, data))],
 });

@@ -55,6 +55,15 @@ export function isStagingCollection(collection: string): boolean {
   return collection.startsWith(SIDE) || collection.startsWith(BEFORE);
 }
 
+/** Where a restore of these databases has its own collections, and with `isInPlace` also the live ones. */
+export function restoreNamespacePatterns(databases: readonly string[], isInPlace: boolean): readonly string[] {
+  const ofOne = (database: string): readonly string[] => [
+    `${sideBySideDatabase('*'.repeat(RESTORE_ID_LENGTH), database)}.*`,
+    ...(isInPlace ? [''] : [SIDE, BEFORE]).map((prefix) => `${database}.${prefix}*`),
+  ];
+  return [...new Set(databases)].flatMap(ofOne);
+}
+
 export function sideBySideDatabase(id: string, database: string): string {
   const suffix = `${SIDE}${id}`;
   return shortened(database, MAX_DATABASE_BYTES - suffix.length) + suffix;

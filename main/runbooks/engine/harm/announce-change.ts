@@ -17,7 +17,7 @@ const WAIT_MS = 2000;
 
 function scopeOf(runbook: Runbook, data: unknown): DataChangeScope {
   const intents = runbook.intends?.(data) ?? [];
-  const namespaces = writableNamespaces(runbook, data);
+  const namespaces = runbook.writesWithin?.(data) ?? writableNamespaces(runbook, data);
   const changesDocuments = intents.includes('removes-documents') || intents.includes('changes-documents');
   return {
     mongo: changesDocuments ? (namespaces.length > 0 ? namespaces : ['*']) : [],
