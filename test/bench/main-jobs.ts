@@ -99,6 +99,11 @@ async function prepare(lifetime: Lifetime) {
   const nodes = new Map([...cluster.byId].map(([id, node]) => [id, new Redis({ port: node.port })]));
   lifetime.add(() => mongo.close());
   lifetime.add(() => [redis, ...nodes.values()].forEach((client) => client.disconnect()));
+  // A reindex refuses an oplog that the restores have made short.
+  for (const member of set.members) {
+    await using client = await member.connect();
+    await client.db('admin').command({ replSetResizeOplog: 1, size: 4000 });
+  }
   await fillOrders(mongo, 2, DOCUMENTS);
   for (let from = 0; from < KEYS; from += KEYS_AT_ONCE) await redis.eval(FILL_KEYS, 0, from, from + KEYS_AT_ONCE);
 

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { REPOSITORY_ROOT } from '../../../main/cli/repository.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
-import { dataLossEventId } from '../../../shared/timeline/marks.ts';
 import { withDemo, type Demo } from '../../e2e/demo.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { median, showProgress, turns, type Bench } from '../bench.ts';
@@ -53,7 +52,7 @@ async function measure(demo: Demo): Promise<Record<'revert' | 'peer', Measured>>
     return found.length >= 3 && found;
   }, SLOWLY);
 
-  const command = ['run', 'backup.revert', `mark=${marks.map(dataLossEventId).join()}`, '--yes'];
+  const command = ['run', 'backup.revert', `mark=${marks.map(({ revert }) => revert.mark).join()}`, '--yes'];
   const launcher = join(REPOSITORY_ROOT, 'main/cli/marsad.mjs');
   const revert = await runTool(process.execPath, [launcher, ...command], demo.environment);
   const peer = await tool(
