@@ -11,7 +11,7 @@ steps:
   - en: Press **Recover** in the banner, or open the run in **Runs**. Marsad checks on the servers what was actually done.
     ar: اضغط **اتخاذ القرار** في الشريط، أو افتح التنفيذ من **عمليات التنفيذ**. يسأل مرصد الخوادم عما تم فعلًا.
     go: '#/runs'
-  - en: Choose a recovery option. Resuming finishes the run, undoing reverts the partial changes, and stopping changes nothing.
+  - en: Choose a recovery option. Resuming finishes the run, undoing cleans up what its plan lists, and stopping changes nothing.
     ar: اختر كيف ينتهي. الاستئناف يكمل الباقي، والتراجع يزيل ما لم يكتمل، والإيقاف لا يمس شيئًا.
 commands:
   - run: marsad runs ways <run>
@@ -21,8 +21,8 @@ commands:
     en: Resumes the run. Finished steps are not repeated.
     ar: يتابع التنفيذ دون تكرار الخطوات المكتملة.
   - run: marsad runs undo <run>
-    en: Reverts the partial changes.
-    ar: يزيل ما لم يكتمل.
+    en: Removes what the run left half done, such as temporary collections. Data that it has written may stay, and its plan says so.
+    ar: يزيل ما تركه التنفيذ غير مكتمل، مثل الـ collections المؤقتة. قد تبقى البيانات التي كتبها، وتذكر خطته ذلك.
 trouble:
   - en: The servers are unreachable. Marsad then offers only the options that are safe in any state. Press **Check again** when they are back.
     ar: تتعذر قراءة الخوادم. لا يعرض مرصد حينها إلا ما هو آمن دون معرفة حالتها. اضغط **السؤال مرة أخرى** عند عودتها.
