@@ -7,7 +7,7 @@ import type { RecoveryContext } from '../context.ts';
 export const CONTINUOUS_BACKUP_WAIT_MS = 12_000;
 const LOOK_EVERY_MS = 500;
 /** Continuous backup on this machine saves as soon as it is asked, so the first looks come sooner. */
-const FIRST_LOOK_MS = 125;
+const FIRST_LOOK_MS = 60;
 
 /** Waits a little for writes of a moment ago, if the saving is under way. Whoever asks next says what is not covered. */
 export async function waitForContinuousBackup(

@@ -36,7 +36,7 @@ const MOST_UNSAVED_BYTES = 64 * 1024 * 1024;
 const REPORTED_FORKS = 5;
 const TICK_MS = 100;
 /** The shortest slice, while a restore or a revert waits for it. */
-const AWAITED_SLICE_MS = 400;
+const AWAITED_SLICE_MS = 200;
 const ACKNOWLEDGE_EVERY_MS = 250;
 const READ_EVERY_MS = 1000;
 /** A full backup may be deleted or found damaged at any time. */
