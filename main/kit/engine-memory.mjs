@@ -8,7 +8,7 @@ export const HEAP_GROWTH = 0.75;
  * The heap may grow by a fixed share. V8 would choose a tenth while few objects are made, and it counts buffers against that: a restore would go through
  * all of the heap with every few chunks. `garbage.ts` needs `gc`. The flags are set at the start, because a later change makes the cache of compiled code useless.
  */
-export const ENGINE_FLAGS = ['--max-semi-space-size=32', '--expose-gc', `--heap-growing-percent=${HEAP_GROWTH * 100}`];
+export const ENGINE_FLAGS = ['--max-semi-space-size=16', '--expose-gc', `--heap-growing-percent=${HEAP_GROWTH * 100}`];
 
 /**
  * For glibc, which would keep what large buffers leave behind for the next ones, in an arena for each thread: 80 MB more at the peak

@@ -55,13 +55,22 @@ export function collectGarbageWhileIdle(isBusy: () => boolean): () => void {
       (sum, space) => sum + (space.space_name.startsWith('new_') ? 0 : space.space_used_size),
       0,
     );
-  let leastBytes = 0;
+  const heldBytes = (): number => {
+    const { total_heap_size, external_memory } = getHeapStatistics();
+    return total_heap_size + external_memory;
+  };
+  let [leastBytes, leastHeldBytes] = [0, MAX_IDLE_HEAP_BYTES];
   const timer = setInterval(() => {
     const bytes = oldBytes();
     leastBytes = Math.min(leastBytes, bytes);
-    if (bytes - leastBytes < MAX_IDLE_GARBAGE_BYTES || bytes > MAX_IDLE_HEAP_BYTES || isBusy()) return;
-    globalThis.gc?.();
-    leastBytes = oldBytes();
+    leastHeldBytes = Math.max(MAX_IDLE_HEAP_BYTES, Math.min(leastHeldBytes, heldBytes()));
+    // That is more than `HEAP_GROWTH` allows a fleet, so a run or a preview has left it. An ordinary collection would keep the emptied pages.
+    const isBloated = heldBytes() > 2 * leastHeldBytes;
+    const hasGarbage = bytes - leastBytes >= MAX_IDLE_GARBAGE_BYTES && bytes <= MAX_IDLE_HEAP_BYTES;
+    if (!(isBloated || hasGarbage) || isBusy()) return;
+    if (isBloated) globalThis.gc?.({ type: 'major', flavor: 'last-resort' });
+    else globalThis.gc?.();
+    [leastBytes, leastHeldBytes] = [oldBytes(), heldBytes()];
   }, IDLE_LOOK_EVERY_MS).unref();
   return () => clearInterval(timer);
 }
