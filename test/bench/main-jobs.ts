@@ -72,7 +72,8 @@ export async function* bench(against?: string): AsyncGenerator<BenchRow> {
       for (const [side, console] of consoles.entries())
         for (const [job, run] of Object.entries(JOBS)) {
           const measured = await run(console, scene);
-          showProgress(`turn ${turn}, ${side ? against : 'now'}, ${job}: ${(measured.ms / 1000).toFixed(1)} s`);
+          const cost = `${(measured.ms / 1000).toFixed(1)} s, ${(measured.peakBytes! / 1e6).toFixed(0)} MB`;
+          showProgress(`turn ${turn}, ${side ? against : 'now'}, ${job}: ${cost}`);
           // The first turn loads the code.
           if (turn > 0) runs[side]!.get(job)!.push(measured);
         }
