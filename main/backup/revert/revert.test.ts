@@ -19,7 +19,7 @@ async function resume(orderId: number): Promise<number> {
     oldWins: false,
     batchSize: Infinity,
     familyOf: () => '*',
-    beforeBatch: async (size) => void (taken += size),
+    beforeBatch: async ({ length: size }) => void (taken += size),
     onCheckpoint: async () => undefined,
   });
   return taken;
