@@ -13,7 +13,7 @@ const servers = await testServers();
 const { lifetime } = servers;
 const [{ port }, set, store] = await Promise.all([
   servers.redisNode(),
-  servers.sharedSet(1),
+  servers.mongoSet({ members: [{}] }),
   servers.newFolder('store'),
 ]);
 const [redis, client] = [new Redis({ port, enableReadyCheck: false, disableClientInfo: true }), await set.connect()];

@@ -7,10 +7,14 @@ import { redisLossBetween } from './tally-events.ts';
 import { TallyWatch } from './tally-watch.ts';
 
 /** One tally each ten seconds. The server's log reaches back an hour, and has no drop. */
-async function eventsOf(area: TallyEvent['area'], tallies: readonly Partial<DataTally>[]): Promise<TallyEvent[]> {
+async function eventsOf(
+  area: TallyEvent['area'],
+  tallies: readonly Partial<DataTally>[],
+  log: object = { reachMs: 3_600_000 },
+): Promise<TallyEvent[]> {
   const events: TallyEvent[] = [];
   const memory = { tallyOf: () => undefined, noteTally: (_area, _sample, found) => events.push(...found) };
-  const watch = new TallyWatch(area, memory, { serverViews: async () => [{ log: { reachMs: 3_600_000 } }] });
+  const watch = new TallyWatch(area, memory, { serverViews: async () => [{ log }] });
   for (const [place, tally] of tallies.entries())
     await watch.take({
       atMs: place * 10_000,
@@ -87,4 +91,10 @@ test('the third election in a row is a problem, until the next is overdue', asyn
       tallyEvents: events.filter((event) => event.atMs <= atMs),
     });
   assert.deepEqual([25_000, 35_000, 55_000].map(problemsAt), [[], ['mongo.unstable-primary'], []]);
+});
+
+test('a short log rules a drop out only if it has lost no line', async () => {
+  const kindsWith = async (log: object) => (await eventsOf('mongo', [{}, { wipes: 1 }], log)).map(({ kind }) => kind);
+  assert.deepEqual(await kindsWith({ reachMs: 11_000 }), ['dropped']);
+  assert.deepEqual(await kindsWith({ reachMs: 11_000, isWhole: true }), []);
 });

@@ -93,10 +93,10 @@ export class TallyWatch {
   async #withNames(event: TallyEvent): Promise<readonly TallyEvent[]> {
     const askedMs = performance.now();
     const [view] = (await this.#mongo?.serverViews(event.servers)) ?? [];
-    const { drops = [], reachMs = 0 } = view?.log ?? {};
+    const { drops = [], reachMs = 0, isWhole } = view?.log ?? {};
     const periodMs = event.atMs - event.fromMs + performance.now() - askedMs + SAMPLE_MS;
     const names = [...new Set(drops.filter(({ ageMs }) => ageMs <= periodMs).map(({ namespace }) => namespace))];
     if (names.length > 0) return [{ ...event, names }];
-    return reachMs > periodMs ? [] : [event];
+    return isWhole || reachMs > periodMs ? [] : [event];
   }
 }

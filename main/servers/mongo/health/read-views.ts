@@ -43,19 +43,20 @@ async function readDetails(client: MongoClient): Promise<Omit<MongoServerView, '
   const ask = (command: Document): Promise<Document> =>
     admin.command({ ...command, maxTimeMS: COMMAND_MS }).catch((error: Document) => ({ code: error['code'] }));
   const isMember = parseHelloReply(hello).state !== 'STANDALONE';
-  const [status, configuration, { parsed }, { log }, current, { databases }, { metrics }] = await Promise.all([
-    isMember ? ask({ replSetGetStatus: 1 }) : ({} as Document),
-    isMember ? ask({ replSetGetConfig: 1 }) : ({} as Document),
-    ask({ getCmdLineOpts: 1 }),
-    ask({ getLog: 'global' }),
-    ask({
-      aggregate: 1,
-      pipeline: [{ $currentOp: { allUsers: true, idleConnections: true } }, { $project: OPERATION_FIELDS }],
-      cursor: { batchSize: 100_000 },
-    }),
-    ask({ listDatabases: 1, nameOnly: true }),
-    hello['secondary'] ? ask({ ...SERVER_STATUS_COMMAND, metrics: 1, wiredTiger: 0 }) : ({} as Document),
-  ]);
+  const [status, configuration, { parsed }, { log, totalLinesWritten }, current, { databases }, { metrics }] =
+    await Promise.all([
+      isMember ? ask({ replSetGetStatus: 1 }) : ({} as Document),
+      isMember ? ask({ replSetGetConfig: 1 }) : ({} as Document),
+      ask({ getCmdLineOpts: 1 }),
+      ask({ getLog: 'global' }),
+      ask({
+        aggregate: 1,
+        pipeline: [{ $currentOp: { allUsers: true, idleConnections: true } }, { $project: OPERATION_FIELDS }],
+        cursor: { batchSize: 100_000 },
+      }),
+      ask({ listDatabases: 1, nameOnly: true }),
+      hello['secondary'] ? ask({ ...SERVER_STATUS_COMMAND, metrics: 1, wiredTiger: 0 }) : ({} as Document),
+    ]);
   const self = (status['members'] as Document[] | undefined)?.find((member) => member['self']) ?? {};
   const operations: Document[] = current['cursor']?.firstBatch ?? [];
   const locks = operations.some((each) => kindOf(each) === 'waits')
@@ -82,7 +83,9 @@ async function readDetails(client: MongoClient): Promise<Omit<MongoServerView, '
     ...longestWorkIn(operations),
     ...topClientIn(operations),
     senders: sendersIn(operations),
-    ...(Array.isArray(log) && { log: parseLogEvidence(log, Number(hello['localTime'])) }),
+    ...(Array.isArray(log) && {
+      log: { ...parseLogEvidence(log, Number(hello['localTime'])), isWhole: log.length >= Number(totalLinesWritten) },
+    }),
   };
 }
 

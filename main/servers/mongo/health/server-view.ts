@@ -67,6 +67,8 @@ export interface MongoLogEvidence {
   readonly drops?: readonly { readonly namespace: string; readonly ageMs: number }[];
   /** The age of its first line. */
   readonly reachMs?: number;
+  /** It has every line since the server started. */
+  readonly isWhole?: boolean;
   /** The names of the errors with which the applications' recent operations ended. A message may hold values, so it is left out. */
   readonly failures?: readonly string[];
   /** Slow queries that read a whole collection for few results. */
