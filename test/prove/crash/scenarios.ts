@@ -4,6 +4,7 @@
 import { createHash } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { readStoredManifest } from '../../../main/backup/set/open-set.ts';
 import { requireEncryptedManifest, manifestWithRewrappedKey } from '../../../main/backup/set/sealed-manifest.ts';
 import { createBackupKeys } from '../../../main/backup/keys/backup-keys.ts';
@@ -13,6 +14,7 @@ import type { ServerHandle } from '../../../main/lab/servers/server-process.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { isStagingCollection } from '../../../main/backup/mongo/in-place/restore-names.ts';
 import { clearStore } from '../../fixtures/backup/store-sets.ts';
+import { STEADY_CLUSTER } from '../../fixtures/servers.ts';
 import { PROFILE_ID } from '../../fixtures/console.ts';
 import { emptySetId, makeEmptySet, makeSetOfKeys } from '../../fixtures/backup/empty-set.ts';
 import { writeDumpFolder } from '../../fixtures/backup/mongodump-files.ts';
@@ -59,11 +61,24 @@ async function redisPrimary({ cluster }: World): Promise<ServerHandle> {
   return cluster.nodes.find((node) => node.port === port)!;
 }
 
-async function anyReplica({ cluster }: World): Promise<string> {
-  const view = await askNode((await primaryPorts(cluster))[0]!, 'cluster', 'nodes');
-  const line = view.split('\n').find((each) => / slave /.test(each) && !/fail/.test(each));
-  if (line === undefined) throw new Error(`no replica in ${view}`);
-  return line.split(' ')[0]!;
+/** By the id of a node: its role at the last look, and when it was last seen to have become a primary. */
+const roles = new Map<string, { readonly isReplica: boolean; readonly electedMs: number }>();
+
+/** Redis lets a node stand again only four node timeouts after its last election, and a new console cannot know of that one. */
+async function electableReplica({ cluster }: World): Promise<string> {
+  const lines = (await askNode((await primaryPorts(cluster))[0]!, 'cluster', 'nodes')).trim().split('\n');
+  for (const line of lines) {
+    const [id, isReplica] = [line.split(' ')[0]!, /[ ,]slave\b/.test(line)];
+    const { isReplica: wasReplica = false, electedMs = 0 } = roles.get(id) ?? {};
+    roles.set(id, { isReplica, electedMs: wasReplica && !isReplica ? Date.now() : electedMs });
+  }
+  const replicas = lines
+    .filter((line) => / slave /.test(line) && !/fail/.test(line))
+    .map((line) => line.split(' ')[0]!);
+  const [replica] = replicas.toSorted((a, b) => roles.get(a)!.electedMs - roles.get(b)!.electedMs);
+  if (replica === undefined) throw new Error(`no replica in ${lines.join('\n')}`);
+  await delay(Math.max(0, roles.get(replica)!.electedMs + 4 * STEADY_CLUSTER.nodeTimeoutMs - Date.now()));
+  return replica;
 }
 
 /** What the data were before something was put in their place. */
@@ -71,7 +86,7 @@ let original: Description = new Map();
 
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'redis.failover': {
-    parameters: async (world) => ({ replica: await anyReplica(world) }),
+    parameters: async (world) => ({ replica: await electableReplica(world) }),
     victim: redisPrimary,
   },
   'redis.delete-keys': {
