@@ -5,6 +5,7 @@ import { isRestoredSince } from './restored-since.ts';
 const LOSSES = {
   flush: { database: 'redis', atMs: 10 },
   carts: { database: 'redis', atMs: 10, families: ['cart:*'] },
+  sessions: { database: 'redis', atMs: 10, families: ['session:*'] },
   orders: { database: 'mongo', atMs: 10, collections: ['shop.orders'] },
   shop: { database: 'mongo', atMs: 10, collections: ['shop.*'] },
   users: { database: 'mongo', atMs: 10, collections: ['crm.users'] },
@@ -19,7 +20,8 @@ test('a restore deals with the losses of its own data, and with no others', () =
   assert.deepEqual(dealtWith({ mongo: ['shop.orders'] }), ['orders', 'shop']);
   assert.deepEqual(dealtWith({ mongo: ['crm.*'] }), ['users']);
   assert.deepEqual(dealtWith({ redis: ['cart:*'] }), ['carts']);
-  assert.deepEqual(dealtWith({ redis: ['*'] }), ['flush', 'carts']);
+  assert.deepEqual(dealtWith({ redis: ['*'] }), ['flush', 'carts', 'sessions']);
+  assert.deepEqual(dealtWith({ redis: ['mistyped:*'] }), []);
 });
 
 test('an earlier restore, a failed one and any other run deal with nothing', () => {

@@ -7,11 +7,17 @@ import { matchesWildcard } from '../name-patterns.ts';
 export type RestoreRun = Pick<RunSummary, 'status' | 'endedMs' | 'restored'>;
 type Loss = Pick<DataLossEvent, 'database' | 'atMs' | 'collections' | 'families'>;
 
+/** By what precedes the first wildcard of each pattern. */
+function mayShareKeys(...patterns: readonly [string, string]): boolean {
+  const [a, b] = patterns.map((pattern) => pattern.split(/[*?[\\]/, 1)[0]!) as [string, string];
+  return a.startsWith(b) || b.startsWith(a);
+}
+
 /** A loss without names, such as a flush, is dealt with only by a restore of all keys, or by any restore of MongoDB. */
 export function isRestoredSince(runs: readonly RestoreRun[], { database, atMs, collections, families }: Loss): boolean {
   const meets = (restored: string): boolean =>
     database === 'redis'
-      ? restored === '*' || families !== undefined
+      ? restored === '*' || (families ?? []).some((lost) => mayShareKeys(restored, lost))
       : (collections ?? ['*']).some((lost) => matchesWildcard(restored, lost) || matchesWildcard(lost, restored));
   return runs.some(
     ({ status, endedMs, restored }) => status === 'done' && endedMs! >= atMs && restored?.[database].some(meets),
