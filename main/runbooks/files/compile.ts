@@ -15,7 +15,7 @@ import {
 import { unqualifiedRunbookId } from '../../../shared/runbook-id.ts';
 import type { Runbook } from '../engine/runbook.ts';
 import { ANY_COLLECTION } from '../engine/harm/losses.ts';
-import { writableNamespaces } from '../engine/harm/plan-scope.ts';
+import { claimedNamespaces, writableNamespaces } from '../engine/harm/plan-scope.ts';
 import { runbookTargetAreas } from '../engine/target-locks.ts';
 import { expandRunbookFile } from './expand.ts';
 import type { RunbookFileParameter, RunbookFile, BilingualMarkdown } from './format.ts';
@@ -54,6 +54,7 @@ export function compileRunbookFile(file: RunbookFile, { hash, origin, find }: Co
       const runbook = does.kind === 'call' ? calledRunbook(does, find) : undefined;
       return does.kind === 'call' && runbook !== undefined ? ask(runbook, does.data) : [];
     });
+  const ofCommands = file.intends?.includes('changes-collections') ? [ANY_COLLECTION] : [];
   return {
     id: file.runbook,
     area: file.area,
@@ -74,10 +75,8 @@ export function compileRunbookFile(file: RunbookFile, { hash, origin, find }: Co
     },
     needs: { ofPlan: (data) => mergeNeeds(ofCalls(data, needsOfCall)) },
     intends: (data) => [...(file.intends ?? []), ...ofCalls(data, (runbook, given) => runbook.intends?.(given) ?? [])],
-    collections: (data) => [
-      ...(file.intends?.includes('changes-collections') ? [ANY_COLLECTION] : []),
-      ...ofCalls(data, writableNamespaces),
-    ],
+    collections: (data) => [...ofCommands, ...ofCalls(data, writableNamespaces)],
+    writesWithin: (data) => [...ofCommands, ...ofCalls(data, claimedNamespaces)],
     database(data) {
       const databases = new Set(
         ofCalls(data, (runbook, given) =>

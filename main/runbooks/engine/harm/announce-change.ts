@@ -7,7 +7,7 @@ import { DATA_CHANGE_MARKERS } from '../../../servers/connect/traffic/data-tally
 import { primariesOf } from '../../../servers/redis/reading/read-with-retry.ts';
 import type { DataLossEvent } from '../../../../shared/model/timeline.ts';
 import type { Runbook, RunbookContext } from '../runbook.ts';
-import { writableNamespaces } from './plan-scope.ts';
+import { claimedNamespaces } from './plan-scope.ts';
 
 /** Well below the time between two polls of a board. */
 const MARK_EVERY_MS = 400;
@@ -17,7 +17,7 @@ const WAIT_MS = 2000;
 
 function scopeOf(runbook: Runbook, data: unknown): DataChangeScope {
   const intents = runbook.intends?.(data) ?? [];
-  const namespaces = runbook.writesWithin?.(data) ?? writableNamespaces(runbook, data);
+  const namespaces = claimedNamespaces(runbook, data);
   const changesDocuments = intents.includes('removes-documents') || intents.includes('changes-documents');
   return {
     mongo: changesDocuments ? (namespaces.length > 0 ? namespaces : ['*']) : [],

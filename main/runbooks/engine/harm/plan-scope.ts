@@ -21,6 +21,11 @@ export function writableNamespaces(runbook: Runbook, data: unknown): readonly st
   );
 }
 
+/** Where the timeline takes a loss during the run for the run's own. */
+export function claimedNamespaces(runbook: Runbook, data: unknown): readonly string[] {
+  return runbook.writesWithin?.(data) ?? writableNamespaces(runbook, data);
+}
+
 /**
  * A check that never holds, or nothing. What is written to a shard directly bypasses the routers: they do not find new collections, other shards
  * lack a new index, and a rule meets orphaned documents. A set that does not answer is left to the runbook's own checks.
