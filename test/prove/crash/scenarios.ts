@@ -4,7 +4,6 @@
 import { createHash } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { readStoredManifest } from '../../../main/backup/set/open-set.ts';
 import { requireEncryptedManifest, manifestWithRewrappedKey } from '../../../main/backup/set/sealed-manifest.ts';
 import { createBackupKeys } from '../../../main/backup/keys/backup-keys.ts';
@@ -14,12 +13,12 @@ import type { ServerHandle } from '../../../main/lab/servers/server-process.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { isStagingCollection } from '../../../main/backup/mongo/in-place/restore-names.ts';
 import { clearStore } from '../../fixtures/backup/store-sets.ts';
-import { STEADY_CLUSTER } from '../../fixtures/servers.ts';
 import { PROFILE_ID } from '../../fixtures/console.ts';
 import { emptySetId, makeEmptySet, makeSetOfKeys } from '../../fixtures/backup/empty-set.ts';
 import { writeDumpFolder } from '../../fixtures/backup/mongodump-files.ts';
 import { BACKUP_KEY, FORMER_KEY, secondStoreOf } from './console.ts';
 import { leaveUnfinished, removeUnfinished, unfinishedIn } from './leave-unfinished.ts';
+import { electableReplica } from './electable-replica.ts';
 import { endLongOperations, startLongOperation } from './long-operation.ts';
 import {
   connectIdle,
@@ -50,7 +49,7 @@ import { editScenarios } from './data-edits.ts';
 import { asRestored, leaveBeside, leavePlaced, removeRestored, RESTORED_ID } from './restored-beside.ts';
 import { SPARE_SCENARIOS } from './spare-member.ts';
 import { CHANGED, CREATED, createUsers, EDITED, removeUsers, ROTATED, writeNote } from './users.ts';
-import { askNode, DATABASE, primaryPorts, setProfiler, type Description, type Scenario, type World } from './world.ts';
+import { DATABASE, primaryPorts, setProfiler, type Description, type Scenario, type World } from './world.ts';
 
 type Parameters = Readonly<Record<string, string>>;
 
@@ -59,26 +58,6 @@ const mongoPrimary = ({ set }: World): Promise<ServerHandle> => set.primary();
 async function redisPrimary({ cluster }: World): Promise<ServerHandle> {
   const [port] = await primaryPorts(cluster);
   return cluster.nodes.find((node) => node.port === port)!;
-}
-
-/** By the id of a node: its role at the last look, and when it was last seen to have become a primary. */
-const roles = new Map<string, { readonly isReplica: boolean; readonly electedMs: number }>();
-
-/** Redis lets a node stand again only four node timeouts after its last election, and a new console cannot know of that one. */
-async function electableReplica({ cluster }: World): Promise<string> {
-  const lines = (await askNode((await primaryPorts(cluster))[0]!, 'cluster', 'nodes')).trim().split('\n');
-  for (const line of lines) {
-    const [id, isReplica] = [line.split(' ')[0]!, /[ ,]slave\b/.test(line)];
-    const { isReplica: wasReplica = false, electedMs = 0 } = roles.get(id) ?? {};
-    roles.set(id, { isReplica, electedMs: wasReplica && !isReplica ? Date.now() : electedMs });
-  }
-  const replicas = lines
-    .filter((line) => / slave /.test(line) && !/fail/.test(line))
-    .map((line) => line.split(' ')[0]!);
-  const [replica] = replicas.toSorted((a, b) => roles.get(a)!.electedMs - roles.get(b)!.electedMs);
-  if (replica === undefined) throw new Error(`no replica in ${lines.join('\n')}`);
-  await delay(Math.max(0, roles.get(replica)!.electedMs + 4 * STEADY_CLUSTER.nodeTimeoutMs - Date.now()));
-  return replica;
 }
 
 /** What the data were before something was put in their place. */
