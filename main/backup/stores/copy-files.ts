@@ -40,7 +40,10 @@ export async function prepareBackupCopy(
   const expected = work.isDamaged ? [] : backupHeaderOf(parseStoredManifest(document)).files;
   const known = expected.map(({ path }) => path);
   const files = await filesToCopy(source, known);
-  const present = [...(await target.sizes(known)).keys()].filter((path) => path !== PARTIAL_BACKUP_OWNER_FILE);
+  // A manifest may be that of another writer, who has just completed the set.
+  const present = [...(await target.sizes(known)).keys()].filter(
+    (path) => path !== PARTIAL_BACKUP_OWNER_FILE && path !== MANIFEST_FILE,
+  );
   const intact = present.length === 0 ? new Set<string>() : await target.intact(expected, work.signal);
   for (const path of present) if (!intact.has(path)) await target.remove(path);
   const kept = expected.filter(({ path }) => intact.has(path));

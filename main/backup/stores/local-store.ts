@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import { isBackupId } from '../../../shared/model/backup.ts';
 import { damaged } from '../../kit/damage.ts';
+import { copyAsOnlyWriter } from '../run-notes/copies-under-way.ts';
 import { MANIFEST_FILE } from '../set/manifest.ts';
 import {
   commitPartialBackup,
@@ -104,10 +105,12 @@ export function createLocalBackupStore(options: LocalBackupStoreOptions): Backup
     finish: async (manifest, document) => void (await commitPartialBackup(folder, manifest, document)),
     discard: (setId) => removePartialBackup(folder, setId),
     put: (setId, source, work, proven) =>
-      changeStoreFolder(options, setId, async () => {
-        if ((await sizeOnDisk(join(folder, setId, MANIFEST_FILE))) >= 0) return;
-        await copySet(setId, source, await openPartial(setId), work);
-        if (proven) await sets.recordVerification(setId, { proven });
+      changeStoreFolder(options, setId, () => {
+        const isComplete = async () => (await sizeOnDisk(join(folder, setId, MANIFEST_FILE))) >= 0;
+        return copyAsOnlyWriter({ objects: sets.objects, setId, clock, signal: work.signal, isComplete }, async () => {
+          await copySet(setId, source, await openPartial(setId), work);
+          if (proven) await sets.recordVerification(setId, { proven });
+        });
       }),
     test: () =>
       withStoreFolder(options, folder, async () => {

@@ -112,7 +112,10 @@ export interface BackupStoreTransfer {
   finish(manifest: Manifest, document: string): Promise<void>;
   /** Removes all of a set that this process began and does not finish. A complete set stays. */
   discard(setId: string): Promise<void>;
-  /** Copies a whole set into the store; goes on where an earlier try ended. `proven`: what is known of this content. */
+  /**
+   * Copies a whole set into the store. It goes on where an earlier try ended, and waits for another writer of the same set. `proven`: what
+   * is known of this content.
+   */
   put(setId: string, source: BackupFiles, work: BackupCopyOptions, proven: BackupVerification['proven']): Promise<void>;
   /** Tries what a backup needs, and leaves nothing behind. Returns what was found, in a few words. */
   test(): Promise<Text>;

@@ -149,6 +149,14 @@ async function everyStore(context: TestContext, newStore: () => Promise<BackupSe
     assert.deepEqual((await listed(store)).sets, []);
   });
 
+  await check('of three copies of one set at a time, all succeed and one sends it', async (store) => {
+    let sent = 0;
+    const onBytes = (bytes: number) => void (sent += bytes);
+    await Promise.all([1, 2, 3].map(() => store.put(SET, largeSet, { ...work(), onBytes }, null)));
+    assert.deepEqual([await listed(store), await hashesIn(store), sent], [COMPLETE, hashesOf(LARGE), BYTES.length]);
+    assert.equal((await store.objects.folder('copying').sizes()).size, 0);
+  });
+
   await check('a cut copy is listed as unfinished, and can be removed', async (store) => {
     await assert.rejects(cutCopy(store, largeSet, 1), /cut/);
     assert.deepEqual(await listed(store), UNFINISHED);

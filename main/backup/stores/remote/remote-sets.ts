@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Clock } from '../../../../shared/clock.ts';
 import { isBackupId } from '../../../../shared/model/backup.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
+import { copyAsOnlyWriter } from '../../run-notes/copies-under-way.ts';
 import { toBackupStoreError } from '../../set/errors.ts';
 import { sizeOnDisk, sumFileSizes } from '../../set/files.ts';
 import { MANIFEST_FILE } from '../../set/manifest.ts';
@@ -223,8 +224,8 @@ export function createRemoteSetStore(
     finish: (manifest, document) => noting(manifest.id, 'added', drafts.finish(manifest, document)),
     discard: (setId) => drafts.discard(setId).finally(() => forget(setId)),
     async put(setId, source, work, proven) {
-      if (!(await isComplete(setId))) {
-        const { signal, onBytes } = work;
+      const { signal, onBytes } = work;
+      async function copy(): Promise<void> {
         const objects = remoteBackupFiles(remote, setId, { signal, onBytes, resumes: true });
         const { document, kept, rest, hashes } = await prepareBackupCopy(source, objects, work);
         const files = [...kept, ...(await copyBackupFiles({ source, target: objects, rest, hashes, signal }))];
@@ -233,6 +234,10 @@ export function createRemoteSetStore(
         await completeRemoteBackup(remote, setId, { files, document, proven, signal });
         forget(setId);
       }
+      const target = { objects: sets.objects, setId, clock, signal, isComplete: () => isComplete(setId) };
+      // A note would double the requests for a slice. Two writers of one send the same objects, and each appears in one step.
+      if (!learnsNothing) await copyAsOnlyWriter(target, copy);
+      else if (!(await isComplete(setId))) await copy();
       await dropMade(setId);
     },
     test: remote.test,
