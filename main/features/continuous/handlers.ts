@@ -4,6 +4,7 @@
 import type { continuousContract } from '../../../shared/contract/backups.ts';
 import { isRpoLate, rpoOf, profileDatabaseKinds } from '../../../shared/backups/rpo.ts';
 import { rtoStatus } from '../../../shared/backups/rto/rto.ts';
+import { waitUntil } from '../../../shared/errors/retry.ts';
 import type {
   ContinuousBackupDatabase,
   ContinuousBackupStatus,
@@ -21,6 +22,8 @@ import {
 } from '../../backup/status.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Handlers } from '../../kit/handlers.ts';
+import { machineName } from '../../kit/platform/process-table.ts';
+import { mayProcessBeAlive } from '../../kit/process/process-identity.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import { createContinuousBackups, type ContinuousBackups } from './service.ts';
 import { createContinuousBackupFlags } from './switches.ts';
@@ -30,6 +33,7 @@ import { unfollowableDatabases } from './unfollowable.ts';
 
 const LISTING_TIMEOUT_MS = 10_000;
 const ASKING_TIMEOUT_MS = 10_000;
+const GIVING_BACK_TIMEOUT_MS = 10_000;
 
 export function continuousBackupHandlers(engine: ContinuousServices): Handlers<typeof continuousContract> {
   const { fleet, clock } = engine;
@@ -57,6 +61,19 @@ export function continuousBackupHandlers(engine: ContinuousServices): Handlers<t
       writeBackupHeartbeat(backups, profileId, { ...next, on: enabled }, id),
     );
     fleet.sessionOf(profileId)?.backupsChanged();
+  }
+
+  /**
+   * A service on this machine learns of the switch a moment later, and its beats say "on" until then. It may also have other settings, and
+   * go on.
+   */
+  async function untilLeaseIsGivenBack(profileId: string): Promise<void> {
+    const { backups } = await fleet.storesOf(profileId);
+    async function isFree(): Promise<boolean> {
+      const holder = (await readNewestBackupHeartbeat(backups, profileId, clock).catch(() => null))?.holder;
+      return !holder || holder.host !== machineName() || holder.pid === process.pid || !mayProcessBeAlive(holder);
+    }
+    await waitUntil(isFree, { clock, pauseMs: 200, withinMs: GIVING_BACK_TIMEOUT_MS });
   }
 
   const status = async (profileId: string) =>
@@ -98,7 +115,10 @@ export function continuousBackupHandlers(engine: ContinuousServices): Handlers<t
         if (enabled) await announce(profileId, true); // the switch is refused if no store can be written
         await switches.set(profileId, enabled);
         await service.look();
-        if (!enabled) await announce(profileId, false).catch(engine.report);
+        if (!enabled)
+          await untilLeaseIsGivenBack(profileId)
+            .then(() => announce(profileId, false))
+            .catch(engine.report);
       });
       return status(profileId);
     },

@@ -3,7 +3,8 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { cpSync, readdirSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { asEarlierRelease, idsInFolder, newMachine } from '../../../fixtures/backup/machines.ts';
 import { MAIN } from '../../../fixtures/processes/engine-file.ts';
@@ -320,11 +321,15 @@ test('two deployments of one name each save their writes, and each has its own R
   assert.deepEqual(await production.client.mget('order', 'later'), ['real', 'real']);
 
   await production.machine.marsad('backups', 'continuous', 'off');
-  const side = async () =>
-    JSON.parse((await production.machine.attempt('backups', 'continuous', 'status', '--json')).stdout).sides[0];
-  await waitFor(async () => (await side()).phase === 'off');
-  assert.deepEqual([(await side()).rpoMs, await staging.status()], [null, 0]);
-  assert.equal(readdirSync(store).filter((name) => name.startsWith('continuous-')).length, 2);
+  // The service has given its lease back by now, so no later beat can turn the status on again.
+  const files = readdirSync(store).filter((name) => /^continuous-.*\.json$/.test(name));
+  const holders = files.map((name) => JSON.parse(readFileSync(join(store, name), 'utf8')).holder?.pid ?? null);
+  assert.deepEqual(new Set(holders), new Set([null, staging.child.pid]));
+  const [side] = JSON.parse(
+    (await production.machine.attempt('backups', 'continuous', 'status', '--json')).stdout,
+  ).sides;
+  assert.deepEqual([side.phase, side.rpoMs, await staging.status()], ['off', null, 0]);
+  assert.equal(files.length, 2);
   await staging.machine.take();
   await staging.machine.run('backup.retain');
   await production.client.flushall();
