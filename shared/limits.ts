@@ -65,6 +65,8 @@ export const LIMIT_VALUES = {
   scanPipelineKeys: [1000, 3],
   /** Replies wait in the memory of the server, so one pipeline asks for about this much. */
   scanPipelineBytes: [2 * MIB, 512],
+  /** A copy of keys waits for the target and records its cursor at this interval. */
+  copyCheckpointMs: [1000, 0],
   movedSlotKeyNames: [50_000, 5],
   /** One pass over adopted files holds 32 MB of fingerprints. */
   surveyPassKeys: [4_000_000, 200],

@@ -2,6 +2,7 @@
 // has answered, unless a primary of either side has been replaced since.
 
 import { formatAddress } from '../../../shared/address.ts';
+import { limits } from '../../../shared/limits.ts';
 import type { DataDeclaration } from '../../../shared/model/apps/inventory.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';
 import type { Registrations } from '../../inventory/affected/registrations.ts';
@@ -65,7 +66,6 @@ interface Checkpoint extends Omit<CopiedKeys, 'isExistedExact'> {
 }
 
 const CHECKPOINT = journalKey<Checkpoint>('copy-position');
-const CHECKPOINT_EVERY_MS = 1000;
 
 /** Throws before anything is written if a pattern matches no key. `onKeys` gets the number so far. */
 export async function copyKeysFrom(
@@ -177,7 +177,7 @@ async function copyFrom(start: Checkpoint, copying: Copying): Promise<CopiedKeys
       await context.untilContinued();
       await copyPage(pair, keys);
       onKeys(done);
-      if (performance.now() - savedMs < CHECKPOINT_EVERY_MS) continue;
+      if (performance.now() - savedMs < limits.copyCheckpointMs) continue;
       await writes.flush();
       const position = { servers: start.servers, part: part + Number(cursor === '0'), cursor };
       await context.record(CHECKPOINT, { ...position, keys: done, existed, left: left.reasons });

@@ -1,8 +1,6 @@
 // Collections are copied between versions, with a kill -9 in the middle. The driver's own reading is the judge.
 
 import assert from 'node:assert/strict';
-import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { Decimal128, Double, Long, MongoClient, Timestamp, type Document } from 'mongodb';
 import { commandLineWith, readDatabase } from '../../fixtures/data/two-sides.ts';
@@ -115,12 +113,8 @@ for (const [from, to, source, target] of [
         data: { failCommands: ['getMore'], blockConnection: true, blockTimeMS: 300 },
       });
     await slow('alwaysOn');
-    const journal = () =>
-      globSync(join(desk.root, 'data/**/*.{jsonl,ndjson}'))
-        .map((file) => readFileSync(file, 'utf8'))
-        .join();
     const words = ['mongo.copy-from', `from=${from}`, `collections=${database}`];
-    const runId = await desk.killMidway(to, words, async () => journal().includes(`copying ${database}.orders`));
+    const runId = await desk.killAfter(new RegExp(`copying ${database}.orders`), to, words);
     await slow('off');
     assert.deepEqual(await readDatabase(target.client, database), old);
     const staged = (await db

@@ -2,8 +2,6 @@
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { setSmallLimits } from '../../../shared/limits.ts';
 import { commandLineWith, keySpaceOf, readKeys, type KeySpace } from '../../fixtures/data/two-sides.ts';
@@ -12,8 +10,8 @@ import { sshHostWithShell } from '../../fixtures/network/ssh-host.ts';
 import { STEADY_CLUSTER, testServers } from '../../fixtures/servers.ts';
 import { namedRedisModules, type ServerVersion } from '../../fixtures/test-servers.ts';
 
-// A page of the scan has three keys, so a few thousand keys take long enough to be interrupted.
-setSmallLimits(['scanPipelineKeys']);
+// A page of the scan has three keys, and a checkpoint follows each.
+setSmallLimits(['scanPipelineKeys', 'copyCheckpointMs']);
 const servers = await testServers();
 const single = async (version?: ServerVersion) =>
   keySpaceOf(servers, [await servers.redisNode({ ...(version && { version }) })]);
@@ -71,18 +69,8 @@ for (const [name, startSource, startTarget, hasFieldExpiry] of PAIRS)
     const changes = await changesOf();
     const desk = await commandLineWith(servers, { prod: { ...on(source), stores: [] }, staging: on(target) });
 
-    // The source is held up, so that the kill comes after a checkpoint and before the end.
-    const journal = () =>
-      globSync(join(desk.root, 'data/**/*.{jsonl,ndjson}'))
-        .map((file) => readFileSync(file, 'utf8'))
-        .join();
-    const runId = await desk.killMidway('staging', ['redis.copy-from', 'from=prod', 'keys=app:*'], async () => {
-      if (/"cursor":"[1-9]/.test(journal())) return true;
-      if ((await countOf(target)) > 10)
-        await Promise.all(source.clients.map((each) => each.call('CLIENT', 'PAUSE', 1100)));
-      await Promise.all(source.clients.map((each) => each.ping()));
-      return false;
-    });
+    const afterHundreds = /"cursor":"[1-9]\d*","keys":\d{3}/;
+    const runId = await desk.killAfter(afterHundreds, 'staging', ['redis.copy-from', 'from=prod', 'keys=app:*']);
     const before = await countOf(target);
     assert.ok(before > 10 && before < 3000, `${before} keys were copied before the kill`);
     await Promise.all(target.clients.map((each) => each.config('RESETSTAT')));
