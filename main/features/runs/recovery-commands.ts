@@ -69,7 +69,8 @@ function withRecoveryOptions(command: Command): Command {
   return addWorkerLocationOptions(command)
     .option('--reason <text>', t('help.runs.answer.reason'), '')
     .option('--hash <hash>', t('help.runs.answer.hash'))
-    .option('--confirm <target>', t('help.runs.answer.confirm'));
+    .option('--confirm <target>', t('help.runs.answer.confirm'))
+    .option('--yes', t('help.runs.answer.yes'));
 }
 
 async function recover(

@@ -146,7 +146,7 @@ steps:
     assert.equal((await marsad(['runs', 'stop', runId, '--hash', 'f'.repeat(64)])).code, 3);
     assert.equal((await json<Run>('runs', 'stop', runId, '--reason', 'not needed')).status, 'stopped');
     assert.equal((await json<Run>('runs', 'show', runId)).status, 'stopped');
-    assert.equal((await marsad(['runs', 'resume', runId])).code, 3);
+    assert.equal((await marsad(['runs', 'resume', runId, '--yes'])).code, 3);
     assert.equal((await marsad(['runs', 'show', 'nothing'])).code, 2);
   });
 
