@@ -187,6 +187,7 @@ test('after an undo, the board repeats the revert of a flush @full', async ({ de
     await expect(page.locator('[data-run-status]')).toHaveAttribute('data-run-status', /^(?:done|incomplete)$/);
     return Promise.any(redis('GET', 'cart:44'));
   };
+  const vouchers = demo.mongo.db('almashooq').collection('vouchers');
   await Promise.any(redis('SET', 'cart:44', 'a lamp'));
   await expect(answerOf(page).getByRole('checkbox')).toBeEnabled();
   await answerOf(page).getByText('Continuous backup', { exact: true }).click();
@@ -201,10 +202,20 @@ test('after an undo, the board repeats the revert of a flush @full', async ({ de
     const repeat = await page.getByRole('link', { name: 'Repeat the revert…' }).getAttribute('href');
     await page.goto(page.url().replace(/#.*/, '#/backups'));
     await expect(panel.getByTitle(/FLUSHALL/).first(), 'the marker on the chart').toHaveAttribute('href', repeat!);
+
+    // The revert of a later accident has nothing to do with the one that was undone.
+    await vouchers.insertOne({ code: 'EID' });
+    await vouchers.drop();
+    await showLosses(page, [sentence('timeline.mark.undone'), /Collection dropped \W*almashooq.vouchers/]);
+    expect(await cartAfter(/^Revert.*…$/)).toBeNull();
+    await expectDone(page);
+    expect(await vouchers.distinct('code')).toEqual(['EID']);
+
     await showLosses(page, [sentence('timeline.mark.undone')]);
     expect(await cartAfter('Repeat the revert…')).toBe('a lamp');
   } finally {
     await demo.marsad('backups', 'continuous', 'off');
+    await vouchers.drop();
     await tidy(demo);
   }
 });

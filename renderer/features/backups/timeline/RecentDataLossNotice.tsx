@@ -48,7 +48,10 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
   const stored = usePolledQuery(losses ? null : profileId, '', read, TIMELINE_POLL_INTERVAL_MS);
   const recent = (losses ?? stored ?? []).filter((loss) => loss.atMs > seenMs && !isRestoredSince(restores, loss));
   const marks = eventsOfLastAccident(recent);
-  const ids = marks.map(dataLossEventId);
+  // A second revert would leave what an undo wrote, so such an event has a button of its own.
+  const open = marks.filter(({ undoneBy }) => !undoneBy);
+  const offered = open.length > 0 ? open : marks;
+  const ids = offered.map(dataLossEventId);
   const together = usePolledQuery(
     ids.length > 1 ? profileId : null,
     ids.join(),
@@ -74,15 +77,17 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
   const newestMs = marks[0]!.atMs;
   const isSettled = settledMs === newestMs;
   if (!isSettled && isAccidentSaved(nowMs - newestMs, rposMs ?? [])) setSettledMs(newestMs);
-  const offers = marks.length === 1 ? marks[0] : together?.ids === ids.join() ? together : undefined;
+  const offers = offered.length === 1 ? offered[0] : together?.ids === ids.join() ? together : undefined;
   const undo = marks.find(({ undoneBy }) => undoneBy)?.undoneBy;
   const dismiss = (): void => {
     localStorage.setItem(remembered, String(marks[0]!.atMs));
     setSeen(marks[0]!.atMs);
   };
-  const revert = isSettled && marks.some(({ undoneBy }) => !undoneBy) ? offers?.revert : undefined;
+  const revert = isSettled && open.length > 0 ? offers?.revert : undefined;
   const restore = isSettled && offers?.restore ? href('runbooks', 'backup.restore', offers.restore) : undefined;
-  const restoreLabel = t(marks.some(({ database }) => database !== marks[0]!.database) ? 'loss.both' : 'mark.restore');
+  const restoreLabel = t(
+    offered.some(({ database }) => database !== offered[0]!.database) ? 'loss.both' : 'mark.restore',
+  );
   // The Overview shows one button, because a revert keeps the later writes and a restore does not.
   const showsRestore = isOnTimeline || (!revert && !undo);
   const opens = (id: string, label: string, address: string): MenuAction => ({
@@ -120,7 +125,7 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
             {undo && <ButtonLink href={href('runbooks', 'backup.revert', { undo })}>{t('mark.repeat')}</ButtonLink>}
             {revert && (
               <ButtonLink kind={isOnTimeline ? 'plain' : 'primary'} href={href('runbooks', 'backup.revert', revert)}>
-                {t(marks.length > 1 ? 'loss.revertAll' : 'mark.revert')}
+                {t(open.length > 1 ? 'loss.revertAll' : 'mark.revert')}
               </ButtonLink>
             )}
             {restore && showsRestore && <ButtonLink href={restore}>{restoreLabel}</ButtonLink>}
