@@ -235,6 +235,8 @@ export interface Job<Context, Parameters extends z.ZodType, Data> {
   collectionActions?(data: Data): readonly string[];
   /** Returns the patterns of the keys that the plan removes. Without patterns, the harm check accepts the removal of any key. Pure, like `steps`. */
   keys?(data: Data): readonly string[] | undefined;
+  /** As `writesWithin`, for a plan that may write to keys and does not know the `keys` that it removes. Pure, like `steps`. */
+  keysWithin?(data: Data): readonly string[];
   /** The Redis database of a plan about keys. Pure, like `steps`. */
   database?(data: Data): number | undefined;
   /** Returns details for the audit log that the parameters do not show, such as the backup that `newest` stood for. Pure, like `steps`. */

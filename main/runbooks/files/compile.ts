@@ -15,7 +15,7 @@ import {
 import { unqualifiedRunbookId } from '../../../shared/runbook-id.ts';
 import type { Runbook } from '../engine/runbook.ts';
 import { ANY_COLLECTION } from '../engine/harm/losses.ts';
-import { claimedNamespaces, writableNamespaces } from '../engine/harm/plan-scope.ts';
+import { claimedKeys, claimedNamespaces, writableNamespaces } from '../engine/harm/plan-scope.ts';
 import { runbookTargetAreas } from '../engine/target-locks.ts';
 import { expandRunbookFile } from './expand.ts';
 import type { RunbookFileParameter, RunbookFile, BilingualMarkdown } from './format.ts';
@@ -77,6 +77,7 @@ export function compileRunbookFile(file: RunbookFile, { hash, origin, find }: Co
     intends: (data) => [...(file.intends ?? []), ...ofCalls(data, (runbook, given) => runbook.intends?.(given) ?? [])],
     collections: (data) => [...ofCommands, ...ofCalls(data, writableNamespaces)],
     writesWithin: (data) => [...ofCommands, ...ofCalls(data, claimedNamespaces)],
+    keysWithin: (data) => (file.intends?.includes('removes-keys') ? [] : ofCalls(data, claimedKeys)),
     database(data) {
       const databases = new Set(
         ofCalls(data, (runbook, given) =>

@@ -100,3 +100,35 @@ test('a queue whose keys belong together is judged only after the documents, so 
     ['old', ['1'], 'new'],
   );
 });
+
+test('a client’s bulk delete of other keys during a restore or a revert is not that run’s', async () => {
+  const { port } = await servers.redisNode();
+  const redis = new Redis({ port });
+  lifetime.add(() => redis.disconnect());
+  const keysOf = (family) => Array.from({ length: 3000 }, (_, n) => `${family}:${n}`);
+  for (const family of ['user', 'cart', 'order']) await redis.mset(keysOf(family).flatMap((key) => [key, 'old']));
+  const dataFolder = await servers.newFolder();
+  const bench = await startBench({ dataFolder, lifetime, redisSeeds: [`127.0.0.1:${port}`] });
+  const { settledMs } = await followBench(bench, lifetime);
+  const fromMs = await settledMs();
+  async function marksOf(family) {
+    await settledMs();
+    const asked = { profileId: 'bench', lengthMs: Date.now() - fromMs + 1000, patienceMs: 60_000 };
+    const { marks } = await createBackupTimelineReader({ ...bench.context, lifetime })(bench.catalogue, asked);
+    return marks.filter(({ families }) => families?.includes(`${family}:*`));
+  }
+  await redis.del(keysOf('user'));
+  const mark = dataLossEventId((await marksOf('user'))[0]);
+
+  for (const [family, runbookId, parameters] of [
+    ['cart', 'backup.revert', { mark }],
+    ['order', 'backup.restore', { set: 'newest', what: 'redis', redisKeys: 'user:*', redisConflict: 'replace' }],
+  ]) {
+    await bench.run(runbookId, parameters);
+    // A run's period ends two seconds after the run.
+    await redis.del(keysOf(family));
+    assert.equal(await redis.exists(keysOf('user')), 3000);
+    assert.equal(isByClients((await marksOf(family))[0]), true, runbookId);
+  }
+  assert.deepEqual((await marksOf('user')).filter(isByClients), [], 'the runs’ own writes raise no alarm');
+});

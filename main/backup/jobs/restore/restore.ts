@@ -57,6 +57,7 @@ export const restoreJob = defineJob({
   ],
   writesWithin: ({ mongo }: RestorePlanData) =>
     mongo ? restoreNamespacePatterns(restoreTargetDatabases(mongo), mongo.mode === 'in-place') : [],
+  keysWithin: ({ redis }: RestorePlanData) => [redis?.keys ?? '*'],
   parameters: RestoreParameters,
   plan: planRestore,
   conclude: concludeRestore,

@@ -61,8 +61,8 @@ export interface RevertPlanData {
   readonly changed?: Readonly<Record<TimelineDatabaseKind, readonly string[]>> & {
     readonly written: readonly SampledCollection[];
   };
-  /** Of an undo: the collections to which that run wrote. */
-  readonly undone?: readonly string[];
+  /** Of an undo: the collections and the families of keys to which that run wrote. */
+  readonly undone?: Readonly<Partial<Record<TimelineDatabaseKind, readonly string[]>>>;
   /** Says which writes to MongoDB's queues it keeps. */
   readonly leftOfQueues?: Wording;
 }
@@ -172,7 +172,7 @@ export async function planRevert(context: JobContext, typed: RevertRequest): Pro
     data: {
       asked,
       changed: changedBy(asked, [...ledgers, ...windowLedgers]),
-      ...(asked.undo && databases.includes('mongo') && { undone: await collectionsOfRun(context, asked.undo) }),
+      ...(asked.undo && { undone: await writtenByRun(context, asked.undo, databases) }),
       ...(leftOfQueues && { leftOfQueues }),
       running: running ?? [],
       ...(undos.length > 0 && { undos }),
@@ -236,11 +236,18 @@ async function undosOfTakenWrites(
   return [...new Set((await Promise.all(undos)).flat())];
 }
 
-/** Empty if the run has left no summary. */
-async function collectionsOfRun({ backups, profile }: JobContext, run: string): Promise<readonly string[]> {
-  const reverts = await readRevertSummaries(backups, profile.id, 'mongo').catch(() => []);
-  const { pending, families = {} } = reverts.find(({ runId }) => runId === run) ?? {};
-  return pending?.containers ?? Object.keys(families);
+/** A list is empty if the run has left no summary. */
+async function writtenByRun(
+  { backups, profile }: JobContext,
+  run: string,
+  databases: readonly TimelineDatabaseKind[],
+): Promise<NonNullable<RevertPlanData['undone']>> {
+  const entries = databases.map(async (database) => {
+    const reverts = await readRevertSummaries(backups, profile.id, database).catch(() => []);
+    const { pending, families = {} } = reverts.find(({ runId }) => runId === run) ?? {};
+    return [database, pending?.containers ?? Object.keys(families)] as const;
+  });
+  return Object.fromEntries(await Promise.all(entries));
 }
 
 async function titleOfUndo({ backups, profile }: JobContext, run: string, parts: readonly RevertPart[]): Promise<Text> {

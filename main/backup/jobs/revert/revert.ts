@@ -56,7 +56,8 @@ export const revertJob = defineJob({
     databases.flatMap((each): DeclaredSideEffect[] =>
       each === 'redis' ? ['removes-keys'] : ['removes-documents', 'changes-collections'],
     ),
-  writesWithin: ({ undone, changed }: RevertPlanData) => undone ?? changed?.mongo ?? [],
+  writesWithin: ({ undone, changed }: RevertPlanData) => (undone ?? changed)?.mongo ?? [],
+  keysWithin: ({ undone, changed }: RevertPlanData) => (undone ?? changed)?.redis ?? [],
   database: ({ redisDatabase }: RevertPlanData) => redisDatabase,
   steps: (data: RevertPlanData) => [...checksOf(data), ...data.databases.map((database) => revertIn(database, data))],
 });
@@ -77,7 +78,7 @@ function concludeRevert(
     ...(undos ?? []).map((undo) => runbookOffer('repeat', 'backup.revert', { undo })),
   ];
   return {
-    sentence: text(`result.${databases.length === 1 ? databases[0]! : 'all'}`, {
+    sentence: text(`${asked.undo ? 'result.undo' : 'result'}.${databases.length === 1 ? databases[0]! : 'all'}`, {
       documents: revertedIn('mongo'),
       keys: revertedIn('redis'),
     }),

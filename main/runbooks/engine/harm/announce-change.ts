@@ -7,7 +7,7 @@ import { DATA_CHANGE_MARKERS } from '../../../servers/connect/traffic/data-tally
 import { primariesOf } from '../../../servers/redis/reading/read-with-retry.ts';
 import type { DataLossEvent } from '../../../../shared/model/timeline.ts';
 import type { Runbook, RunbookContext } from '../runbook.ts';
-import { claimedNamespaces } from './plan-scope.ts';
+import { claimedKeys, claimedNamespaces } from './plan-scope.ts';
 
 /** Well below the time between two polls of a board. */
 const MARK_EVERY_MS = 400;
@@ -21,7 +21,7 @@ function scopeOf(runbook: Runbook, data: unknown): DataChangeScope {
   const changesDocuments = intents.includes('removes-documents') || intents.includes('changes-documents');
   return {
     mongo: changesDocuments ? (namespaces.length > 0 ? namespaces : ['*']) : [],
-    redis: intents.includes('removes-keys') ? (runbook.keys?.(data) ?? ['*']) : [],
+    redis: claimedKeys(runbook, data),
   };
 }
 

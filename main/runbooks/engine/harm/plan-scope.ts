@@ -26,6 +26,13 @@ export function claimedNamespaces(runbook: Runbook, data: unknown): readonly str
   return runbook.writesWithin?.(data) ?? writableNamespaces(runbook, data);
 }
 
+/** As `claimedNamespaces`. A run that removes keys and does not say which may remove any. */
+export function claimedKeys(runbook: Runbook, data: unknown): readonly string[] {
+  if (!runbook.intends?.(data).includes('removes-keys')) return [];
+  const within = runbook.keysWithin?.(data) ?? [];
+  return within.length > 0 ? within : (runbook.keys?.(data) ?? ['*']);
+}
+
 /**
  * A check that never holds, or nothing. What is written to a shard directly bypasses the routers: they do not find new collections, other shards
  * lack a new index, and a rule meets orphaned documents. A set that does not answer is left to the runbook's own checks.
