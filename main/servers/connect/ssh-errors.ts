@@ -55,6 +55,6 @@ export function sshKeyFileError(error: Error, file: string): AppError {
 export function sshChannelError({ message }: Error, target: string, place: string): AppError {
   if (/prohibited/i.test(message)) return sshError('denied', 'mayNotGoOn', { place, target });
   if (/refused/i.test(message)) return sshError('unreachable', 'targetRefuses', { place, target });
-  const isUnresolved = /not known|resolve|no address/i.test(message);
+  const isUnresolved = /not known|resol(?:ve|ution)|no address/i.test(message);
   return sshError('unreachable', isUnresolved ? 'targetUnresolved' : 'targetUnreached', { place, target });
 }

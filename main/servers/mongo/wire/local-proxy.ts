@@ -133,7 +133,7 @@ function answer(code: number): Buffer {
 function codeOf(error: unknown): number {
   const words = error instanceof Error ? `${error.message} ${'code' in error ? String(error.code) : ''}` : '';
   if (/refuse[ds]|ENOENT/i.test(words)) return REFUSED!;
-  return /ENOTFOUND|EAI_AGAIN|not known|resolve/i.test(words) ? NAME_UNKNOWN! : FAILED!;
+  return /ENOTFOUND|EAI_AGAIN|not known|resol(?:ve|ution)/i.test(words) ? NAME_UNKNOWN! : FAILED!;
 }
 
 async function closed(server: Server, sockets: ReadonlySet<Socket>): Promise<void> {
