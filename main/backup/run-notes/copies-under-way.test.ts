@@ -10,7 +10,7 @@ const ELSEWHERE = { host: 'another machine', pid: 7, started: '1' };
 
 /** Another writer has left `note`. `meanwhile` is called after each pause. Returns when the copy began, or null. */
 async function copiedAfterMs(note, meanwhile = () => {}, setId = SET) {
-  const name = `copying/${setId}.${randomUUID()}`;
+  const name = `.copying/${setId}.${randomUUID()}`;
   const store = { files: new Map([[name, typeof note === 'string' ? note : JSON.stringify(note)]]), isComplete: false };
   let [nowMs, beganMs] = [0, null];
   const objects = {
@@ -18,7 +18,7 @@ async function copiedAfterMs(note, meanwhile = () => {}, setId = SET) {
     put: async (path, text) => void store.files.set(path, text),
     folder: () => ({
       sizes: async () => new Map([...store.files.keys()].map((path) => [path.split('/')[1], 1])),
-      remove: async (path) => void store.files.delete(`copying/${path}`),
+      remove: async (path) => void store.files.delete(`.copying/${path}`),
     }),
   };
   const { signal } = new AbortController();

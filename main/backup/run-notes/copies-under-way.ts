@@ -11,7 +11,7 @@ import { mayProcessBeAlive, ownProcessIdentity } from '../../kit/process/process
 import { withTimeout } from '../../kit/within-time.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
 
-const FOLDER = 'copying';
+const FOLDER = '.copying';
 const RENEW_EVERY_MS = 10_000;
 /** A note that has not changed for this long was left by a machine that is gone. */
 const SILENT_MS = 60_000;

@@ -154,7 +154,7 @@ async function everyStore(context: TestContext, newStore: () => Promise<BackupSe
     const onBytes = (bytes: number) => void (sent += bytes);
     await Promise.all([1, 2, 3].map(() => store.put(SET, largeSet, { ...work(), onBytes }, null)));
     assert.deepEqual([await listed(store), await hashesIn(store), sent], [COMPLETE, hashesOf(LARGE), BYTES.length]);
-    assert.equal((await store.objects.folder('copying').sizes()).size, 0);
+    assert.equal((await store.objects.folder('.copying').sizes()).size, 0);
   });
 
   await check('a cut copy is listed as unfinished, and can be removed', async (store) => {
