@@ -11,7 +11,7 @@ import { type BackupKeys, createBackupKeys, type BackupKeyFinder } from './keys/
 import type { Manifest } from './set/manifest.ts';
 import { openStoredManifest, type OpenedBackup, openBackupSet } from './set/open-set.ts';
 import type { DiskSpace } from './stores/room.ts';
-import type { BackupVerification } from './set/verification.ts';
+import type { BackupVerification, VerificationChange } from './set/verification.ts';
 import type { BackupSetStore } from './stores/set-store.ts';
 import { appError } from '../kit/app-error.ts';
 import { openCacheFile } from '../kit/files/code-cache.ts';
@@ -56,7 +56,7 @@ export interface BackupSetCatalogue {
   manifestOf(setId: string, storeId?: string): Promise<Manifest>;
   verificationOf(setId: string): Promise<BackupVerification>;
   /** Notes what was learnt about the copy that is read. */
-  recordVerification(setId: string, change: Partial<BackupVerification>): Promise<void>;
+  recordVerification(setId: string, change: VerificationChange): Promise<void>;
   /** The folder of a set on this machine: in its store, or where an earlier version made it for a bucket. Throws `not_found`. */
   folderOf(setId: string): Promise<string>;
   /** Opens a set for reading. Throws `not_found`, `damaged`, `unsupported`, `denied` without its key. */
@@ -83,7 +83,7 @@ export interface BackupCatalogue extends BackupSetCatalogue {
 export interface BackupCatalogueOptions extends DeploymentOptions {
   /** Relative folders of stores lie here, and the journals of unfinished sets in buckets. */
   readonly dataFolder: string;
-  /** Holds the caches of listings. Earlier versions downloaded sets to here. */
+  /** Holds the caches of listings, and locks. Earlier versions downloaded sets to here. */
   readonly cacheFolder: string;
   /** Where this machine remembers the identity of each folder. Absent for a lab, whose folder ends with it. */
   readonly identitiesFolder?: string | undefined;
@@ -257,6 +257,7 @@ function openCatalogue(options: PartOptions, keys: BackupKeys) {
 
 async function openStore(target: BackupStoreConfig, options: PartOptions): Promise<BackupSetStore> {
   const { profile, part, dataFolder, cacheFolder, storeKeys, clock, lifetime } = options;
+  const lockFolder = join(cacheFolder, 'verification-locks');
   if (target.kind === 'local') {
     const isOwn = !isAbsolute(target.folder);
     const folder = isOwn ? join(dataFolder, target.folder) : target.folder;
@@ -274,6 +275,7 @@ async function openStore(target: BackupStoreConfig, options: PartOptions): Promi
       isPart: part !== '',
       clock,
       cache: openCacheFile(cacheFolder, 'store', folder),
+      lockFolder,
     });
   }
   const [own, keys] = [join(profile.id, encodeURIComponent(target.id)), storeKeys[target.id]];
@@ -283,6 +285,7 @@ async function openStore(target: BackupStoreConfig, options: PartOptions): Promi
     madeFolder: join(dataFolder, 'uploads', own, part),
     fetchedFolder: join(cacheFolder, 'sets', own, part),
     cache: openCacheFile(cacheFolder, 'store', `${target.endpoint} ${name}`),
+    lockFolder,
     learnsNothing: part !== '',
   };
   const [secret, pair] = keys && 'azureSecret' in keys ? [keys.azureSecret, undefined] : [undefined, keys];

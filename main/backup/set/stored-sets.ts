@@ -27,6 +27,7 @@ import {
   serialiseBackupVerification,
   type BackupVerification,
 } from './verification.ts';
+import { withVerificationLock } from '../run-notes/verification-lock.ts';
 
 /** A remote store is not listed again sooner, unless `expire` is called. What this console changes shows at once. */
 const LISTING_LASTS_MS = 60_000;
@@ -49,6 +50,7 @@ export interface StoredBackupsOptions {
   readonly objects: ObjectStore;
   readonly clock: Clock;
   readonly cache?: ListingCacheFile | undefined;
+  readonly lockFolder?: string | undefined;
   /** Only of a remote store. */
   readonly survey?: (hasSets: boolean) => Promise<StoreSurvey>;
   /**
@@ -262,8 +264,12 @@ export function createStoredBackups(options: StoredBackupsOptions): StoredBackup
     async recordVerification(setId, change) {
       await requireSet(setId);
       const name = verificationIn(setId);
-      const before = parseVerificationForUpdate(await verificationContent(setId), `${objects.location}/${name}`);
-      await objects.put(name, serialiseBackupVerification({ ...before, ...change }));
+      const place = `${objects.location}/${name}`;
+      await withVerificationLock(options.lockFolder, place, async () => {
+        const before = parseVerificationForUpdate(await verificationContent(setId), place);
+        const changed = typeof change === 'function' ? change(before) : change;
+        await objects.put(name, serialiseBackupVerification({ ...before, ...changed }));
+      });
       expire();
     },
     async replaceManifest(setId, content) {

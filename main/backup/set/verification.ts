@@ -72,6 +72,11 @@ const BackupVerification = z.object({
 });
 export type BackupVerification = z.infer<typeof BackupVerification>;
 
+/** The fields to replace. A field that builds on its earlier value needs the function, because another console may change it meanwhile. */
+export type VerificationChange =
+  | Partial<BackupVerification>
+  | ((before: BackupVerification) => Partial<BackupVerification>);
+
 const VERSION = 1;
 
 export const EMPTY_BACKUP_VERIFICATION: BackupVerification = { verified: null, proven: null, drill: null };

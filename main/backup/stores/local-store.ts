@@ -40,6 +40,7 @@ export interface LocalBackupStoreOptions extends FolderStoreOptions {
   readonly id: string;
   readonly clock: Clock;
   readonly cache?: ListingCacheFile;
+  readonly lockFolder?: string;
 }
 
 export function createLocalBackupStore(options: LocalBackupStoreOptions): BackupSetStore {
@@ -68,6 +69,7 @@ export function createLocalBackupStore(options: LocalBackupStoreOptions): Backup
     objects: createFolderObjectStore(options),
     clock,
     cache: options.cache,
+    lockFolder: options.lockFolder,
     notFound,
     isFinished: async (setId) => (await folderOf(setId)) !== null,
     async readRest() {

@@ -12,17 +12,22 @@ export async function noteAwaitedCopies(
   setId: string,
   storeIds: readonly string[],
 ): Promise<void> {
-  const { awaitedBy = [] } = await source.verification(setId);
-  const added = storeIds.filter((id) => id !== source.id && !awaitedBy.includes(id));
-  if (added.length > 0) await source.recordVerification(setId, { awaitedBy: [...awaitedBy, ...added] });
+  const { awaitedBy: noted = [] } = await source.verification(setId);
+  const added = storeIds.filter((id) => id !== source.id && !noted.includes(id));
+  if (added.length === 0) return;
+  await source.recordVerification(setId, ({ awaitedBy = [] }) => ({
+    awaitedBy: [...new Set([...awaitedBy, ...added])],
+  }));
 }
 
 /** Gives the copy the holes that its source names. Once it is noted as delivered, a copy that goes missing was deleted on purpose. */
 export async function noteDeliveredCopy(source: BackupSetStore, setId: string, target: BackupSetStore): Promise<void> {
-  const { awaitedBy = [], holes } = await source.verification(setId);
+  const { awaitedBy: noted = [], holes } = await source.verification(setId);
   if (holes) await target.recordVerification(setId, { holes });
-  if (awaitedBy.includes(target.id))
-    await source.recordVerification(setId, { awaitedBy: awaitedBy.filter((id) => id !== target.id) });
+  if (!noted.includes(target.id)) return;
+  await source.recordVerification(setId, ({ awaitedBy = [] }) => ({
+    awaitedBy: awaitedBy.filter((id) => id !== target.id),
+  }));
 }
 
 /**
@@ -42,6 +47,8 @@ export async function noteHoles(
     ...(set.holes ?? []),
     ...lostTo.map((id) => ({ store: id, sets: [set.id] })),
   ]);
-  const all = joinStoreHoles([...(next.set.holes ?? []), ...holes]);
-  await (await backups.find(store)).recordVerification(next.set.id, { holes: all });
+  const holder = await backups.find(store);
+  await holder.recordVerification(next.set.id, (before) => ({
+    holes: joinStoreHoles([...(before.holes ?? []), ...(next.set.holes ?? []), ...holes]),
+  }));
 }

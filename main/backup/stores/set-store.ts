@@ -6,7 +6,7 @@ import type { Manifest } from '../set/manifest.ts';
 import type { ListedBackupHeader } from '../set/open-set.ts';
 import type { DiskSpace, DiskSpaceGuard } from './room.ts';
 import type { BackupFiles } from '../set/set-files.ts';
-import type { BackupVerification } from '../set/verification.ts';
+import type { BackupVerification, VerificationChange } from '../set/verification.ts';
 import type { StoredManifest } from '../set/sealed-manifest.ts';
 import type { Text, Wording } from '../../../shared/text.ts';
 import type { FolderIdentity } from './folder-identity.ts';
@@ -87,7 +87,7 @@ export interface BackupSetStore extends BackupStoreTransfer {
   /** Says which file of the set is missing or too short; null if none is. */
   incompleteness(setId: string): Promise<Wording | null>;
   verification(setId: string): Promise<BackupVerification>;
-  recordVerification(setId: string, change: Partial<BackupVerification>): Promise<void>;
+  recordVerification(setId: string, change: VerificationChange): Promise<void>;
   /** Replaces the manifest of a set by another one of the same files, in one step. */
   replaceManifest(setId: string, document: string): Promise<void>;
 }

@@ -35,7 +35,7 @@ export async function verifyReplayToNewestBackup(
     const reason = errorPart('backup.no-exact-position', { set: newest.id });
     const period = { from: set.id, fromMs: set.startedMs, toMs: newest.startedMs };
     const verdict = { outcome: 'unproven', reason, ...period, atMs: nowMs, runId: '' };
-    await backups.recordVerification(newest.id, { replayed: { ...newest.replayed, [database]: verdict } });
+    await backups.recordVerification(newest.id, ({ replayed }) => ({ replayed: { ...replayed, [database]: verdict } }));
   }
   const known = set?.replayed?.[database];
   if (set === undefined || (known && (known.outcome !== 'unproven' || nowMs - known.atMs < UNPROVEN_AGAIN_MS))) return;

@@ -110,9 +110,7 @@ const prove = ({ set, isGentle, replayOn }: ProofData, side: DatabaseKind): ActS
       const { from, fromMs, toMs } = proof.period;
       const note = async (verdict: Pick<ReplayVerdict, 'outcome' | 'reason'>): Promise<void> => {
         const own = { ...verdict, from, fromMs, toMs, atMs: clock.now(), runId };
-        await backups.recordVerification(set, {
-          replayed: { ...(await backups.verificationOf(set)).replayed, [side]: own },
-        });
+        await backups.recordVerification(set, ({ replayed }) => ({ replayed: { ...replayed, [side]: own } }));
       };
       const database = DATABASE_KIND_LABELS[side];
       const compare = async (own: StepContext): Promise<ReplayComparison> =>

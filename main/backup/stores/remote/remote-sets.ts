@@ -51,6 +51,7 @@ const MANY_FILES_FOLDER = 'mongo/';
 export interface RemoteSetsOptions {
   readonly clock: Clock;
   readonly cache?: ListingCacheFile;
+  readonly lockFolder?: string;
   /** Holds the journals of unfinished sets. Earlier versions made whole sets there. */
   readonly madeFolder: string;
   /** Earlier versions downloaded sets to there. */
@@ -66,7 +67,7 @@ export interface RemoteSetStore extends BackupSetStore {
 export function createRemoteSetStore(
   { id, kind }: Pick<BackupSetStore, 'id' | 'kind'>,
   remote: RemoteStore,
-  { clock, cache, madeFolder, fetchedFolder, learnsNothing = false }: RemoteSetsOptions,
+  { clock, cache, lockFolder, madeFolder, fetchedFolder, learnsNothing = false }: RemoteSetsOptions,
 ): RemoteSetStore {
   let cached: { readonly setId: string; readonly files: SmallFileCache } | undefined;
 
@@ -112,6 +113,7 @@ export function createRemoteSetStore(
     objects: objectsOf(remote),
     clock,
     cache,
+    lockFolder,
     async survey(hasSets) {
       const [versions, uploads] = await Promise.all([
         hasSets ? remote.versions?.(SET_ID_START, MANY_FILES_FOLDER) : null,
