@@ -1,6 +1,7 @@
 // The key families that may hold replaced MongoDB data, as the window and the command line show them.
 
 import { advise, type Advice } from '../../advice/advice.ts';
+import { isKnownCache } from '../../advice/key-uses.ts';
 import { viewText } from '../view.ts';
 import type { CacheCandidate, KeyFamilyName } from '../../contract/redis/cache-advice.ts';
 import { someOf } from '../../text.ts';
@@ -12,21 +13,13 @@ const EXPIRE_WITHIN = '10s';
 export const isLikelyStale = ({ isCache, standing, namedAfter, idsOf }: CacheCandidate): boolean =>
   isCache || (standing !== 'kept' && namedAfter.length + idsOf.length > 0);
 
-export function cacheEvidence({
-  keys,
-  keysWithTtl,
-  namedAfter,
-  idsOf,
-  numbersOf,
-  writes,
-  isCache,
-  purpose,
-  standing,
-}: CacheCandidate): readonly ReturnType<typeof viewText>[] {
+export function cacheEvidence(family: CacheCandidate): readonly ReturnType<typeof viewText>[] {
+  const { keys, keysWithTtl, namedAfter, idsOf, numbersOf, writes, isCache, purpose, standing } = family;
+  const mayBeOnlyCopy = keysWithTtl === 0 && !isKnownCache(family);
   return [
     isCache && viewText('stale.marked'),
     standing === 'kept' && viewText(`advice.use.${purpose}`),
-    keysWithTtl === 0 ? viewText('stale.noTtl', { keys }) : viewText('stale.ttl', { keys, keysWithTtl }),
+    mayBeOnlyCopy ? viewText('stale.noTtl', { keys }) : viewText('stale.ttl', { keys, keysWithTtl }),
     idsOf.length > 0
       ? viewText('stale.ids', { names: someOf(idsOf, 3) })
       : namedAfter.length > 0 && viewText('stale.named', { names: someOf(namedAfter, 3) }),
