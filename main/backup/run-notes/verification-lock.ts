@@ -2,25 +2,22 @@
 // otherwise replace "damaged" with the "intact" that it had read before. The lock lies on this machine, because a bucket has no locks.
 
 import { hash } from 'node:crypto';
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { withFileLock } from '../../kit/files/file-lock.ts';
-
-const LOCK = { staleMs: 5_000, waitMs: 8_000, lookEveryMs: 20 };
+import type { AssertLockHeld } from '../../kit/files/file-lock.ts';
+import { withLock } from '../../kit/settings/stored-file.ts';
 
 /** Calls `update` also if the lock cannot be had: a full or read-only cache folder must not hide the damage that was found. */
 export async function withVerificationLock(
   lockFolder: string | undefined,
   place: string,
-  update: () => Promise<void>,
+  update: (assertHeld?: AssertLockHeld) => Promise<void>,
 ): Promise<void> {
   if (lockFolder === undefined) return update();
   let hasBegun = false;
   try {
-    await mkdir(lockFolder, { recursive: true, mode: 0o700 });
-    await withFileLock(join(lockFolder, hash('sha256', place)), LOCK, () => {
+    await withLock(join(lockFolder, hash('sha256', place)), (assertHeld) => {
       hasBegun = true;
-      return update();
+      return update(assertHeld);
     });
   } catch (error) {
     if (hasBegun) throw error;

@@ -265,9 +265,10 @@ export function createStoredBackups(options: StoredBackupsOptions): StoredBackup
       await requireSet(setId);
       const name = verificationIn(setId);
       const place = `${objects.location}/${name}`;
-      await withVerificationLock(options.lockFolder, place, async () => {
+      await withVerificationLock(options.lockFolder, place, async (assertHeld) => {
         const before = parseVerificationForUpdate(await verificationContent(setId), place);
         const changed = typeof change === 'function' ? change(before) : change;
+        assertHeld?.();
         await objects.put(name, serialiseBackupVerification({ ...before, ...changed }));
       });
       expire();

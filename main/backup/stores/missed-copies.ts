@@ -3,6 +3,7 @@
 
 import type { StoreRetention } from '../../../shared/backups/retention.ts';
 import { joinStoreHoles } from '../../../shared/backups/stores/holes.ts';
+import type { StoreHole } from '../../../shared/model/backup.ts';
 import type { BackupSetCatalogue } from '../catalogue.ts';
 import type { BackupSetStore } from './set-store.ts';
 
@@ -23,7 +24,7 @@ export async function noteAwaitedCopies(
 /** Gives the copy the holes that its source names. Once it is noted as delivered, a copy that goes missing was deleted on purpose. */
 export async function noteDeliveredCopy(source: BackupSetStore, setId: string, target: BackupSetStore): Promise<void> {
   const { awaitedBy: noted = [], holes } = await source.verification(setId);
-  if (holes) await target.recordVerification(setId, { holes });
+  if (holes) await addHoles(target, setId, holes);
   if (!noted.includes(target.id)) return;
   await source.recordVerification(setId, ({ awaitedBy = [] }) => ({
     awaitedBy: awaitedBy.filter((id) => id !== target.id),
@@ -47,8 +48,9 @@ export async function noteHoles(
     ...(set.holes ?? []),
     ...lostTo.map((id) => ({ store: id, sets: [set.id] })),
   ]);
-  const holder = await backups.find(store);
-  await holder.recordVerification(next.set.id, (before) => ({
-    holes: joinStoreHoles([...(before.holes ?? []), ...(next.set.holes ?? []), ...holes]),
-  }));
+  await addHoles(await backups.find(store), next.set.id, [...(next.set.holes ?? []), ...holes]);
+}
+
+function addHoles(store: BackupSetStore, setId: string, added: readonly StoreHole[]): Promise<void> {
+  return store.recordVerification(setId, ({ holes = [] }) => ({ holes: joinStoreHoles([...holes, ...added]) }));
 }

@@ -61,3 +61,16 @@ test('damage is noted also where the cache folder cannot be made', async () => {
   await store.recordVerification(SET, { verified: verified(false) });
   assert.equal((await store.verification(SET)).verified.ok, false);
 });
+
+test('a delivered copy keeps the holes that its own store had noted', async () => {
+  const [source, target] = await Promise.all([folderStore(servers), folderStore(servers)]);
+  for (const [store, lost] of [
+    [source, 'a'],
+    [target, 'b'],
+  ] as const) {
+    await writeSet(store, FILES);
+    await store.recordVerification(SET, { holes: [{ store: 'third', sets: [lost] }] });
+  }
+  await noteDeliveredCopy(source, SET, target);
+  assert.deepEqual((await target.verification(SET)).holes, [{ store: 'third', sets: ['a', 'b'] }]);
+});
