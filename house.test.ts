@@ -27,6 +27,7 @@ const FLOORS = [
   'main/fleet',
   'main/fleet/notifications',
   'main/fleet/alerts',
+  'main/team',
   'main/lab',
   'main/lab/scratch main/lab/load-generator',
   'main/runbooks/lease',

@@ -53,6 +53,7 @@ import { topologyChangesByRuns } from './fleet/run-work.ts';
 import { loadBuiltInRunbooks } from './extensions.ts';
 import { lazyService } from './kit/settings/lazy-service.ts';
 import { secretsFromEnvironment } from './terminal/passwords.ts';
+import { createTeamHistory } from './team/create-team-history.ts';
 import { exclusionOfPolicy } from '../shared/backups/stores/exclusion.ts';
 
 export interface EngineOptions {
@@ -289,7 +290,9 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     return open(request);
   };
   const otherConnections = createCrossConnectionAccess({ fleet, dataSettingsOf, contextOf, openRun });
+  const team = createTeamHistory({ host, fleet, audit, clock, lifetime, isOfLab, operator, report });
   const runbooks = await createRunbookEngine({
+    team,
     dataFolder: paths.data,
     cacheFolder: paths.cache,
     isWatchedFromAfar: host.isWorker === true,
@@ -304,6 +307,8 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     openRun,
     approve: (plan, approval, { profileId, runbookId }) =>
       approvals.approve({ plan, profile: fleet.profile(profileId), texts: library.info(runbookId).texts }, approval),
+    verifyPastApproval: async (...asked) =>
+      (await import('./runbooks/approvals/verify-approval.ts')).verifyPastApproval(...asked),
     pdfOf: async (...asked) => (await import('./kit/documents/pdf-of-markdown.ts')).pdfOfMarkdown(...asked),
     onRunEvent: createRunEvents({
       log,
@@ -378,6 +383,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     fleet,
     library,
     runbooks,
+    team,
     workers: () => (workers ??= loadWorkers()),
     notifier,
     loadRunbookFiles: ownLibrary.loadFiles,

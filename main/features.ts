@@ -42,6 +42,7 @@ const FEATURES = {
   runs: () => import('./features/runs/feature.ts'),
   schedules: () => import('./features/schedules/feature.ts'),
   serverLogs: () => import('./features/server-logs/feature.ts'),
+  team: () => import('./features/team/feature.ts'),
   workers: () => import('./features/workers/feature.ts'),
   ...EXTENSION_FEATURES,
 };

@@ -26,6 +26,7 @@ const GROUPS: Readonly<Record<string, readonly CommandLoader[]>> = {
     async () => (await import('../features/approvals/command.ts')).registerApproval,
     async () => (await import('../features/runbooks/command.ts')).runbookFileCommands(loadBuiltInRunbooks),
     async () => (await import('../features/workers/command.ts')).registerWorker,
+    async () => (await import('../features/team/command.ts')).registerTeam,
   ],
   Redis: [
     async () => (await import('../features/fleet/slots-command.ts')).registerSlots,

@@ -28,6 +28,7 @@ import type { Alerts } from '../fleet/alerts/alerts.ts';
 import type { Approvals } from '../runbooks/approvals/approvals.ts';
 import type { Notifier } from '../fleet/notifications/notifier.ts';
 import type { WorkerManager } from '../runbooks/remote/console/workers.ts';
+import type { TeamHistory } from '../team/team-history.ts';
 import type { DataDeclarations } from '../inventory/declarations.ts';
 import type { KeptValueFormats } from '../servers/redis/values/kept-formats.ts';
 
@@ -72,6 +73,8 @@ export interface Engine {
   loadRunbookFiles(): Promise<RunbookFileLibrary>;
   readonly library: RunbookSource;
   readonly runbooks: RunbookEngine;
+  /** The history that this console shares with others. */
+  readonly team: TeamHistory;
   /** The runs on jump hosts and in Kubernetes. Loaded by the first question. */
   workers(): Promise<WorkerManager>;
   /** What readings may reach of a profile that is connected. Nothing can be changed through it. */

@@ -28,7 +28,7 @@ export async function readSecrets(
   missing: readonly PasswordName[],
   { file, given, signal, otherId }: PasswordSource & { readonly given: Secrets; readonly otherId?: string },
 ): Promise<Secrets> {
-  if (file !== undefined) return { ...given, ...(await fromFile(file)) };
+  if (file !== undefined) return { ...given, ...(await readPasswordFile(file)) };
   const secrets: { [Name in PasswordName]?: string } = {};
   const unknown = missing.filter((name) => given[name] === undefined);
   // Only what touches encrypted sets needs the others, and says so.
@@ -49,7 +49,7 @@ function readSecretFile(file: string, what = errorPart('thing.password-file')): 
   );
 }
 
-async function fromFile(file: string): Promise<Secrets> {
+export async function readPasswordFile(file: string): Promise<Secrets> {
   const text = await readSecretFile(file);
   // Both load zod, which help does without.
   const { Secrets, SECRET_NAMES } = await import('../../shared/model/profile.ts');

@@ -38,6 +38,7 @@ import { roadContract } from './readiness/road.ts';
 import { scorecardContract } from './readiness/scorecard.ts';
 import { schedulesContract } from './schedules.ts';
 import { securityContract } from './readiness/security.ts';
+import { teamContract } from './team.ts';
 import { shopContract } from './school/shop.ts';
 import { classLabContract } from './school/class-lab.ts';
 import { applicationsContract } from './applications.ts';
@@ -51,6 +52,7 @@ export const contract = {
   ...backupKeysContract,
   ...auditContract,
   ...backupsContract,
+  ...teamContract,
   ...timelineContract,
   ...cacheAdviceContract,
   ...applicationsContract,

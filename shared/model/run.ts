@@ -1,5 +1,6 @@
 // A plan (what would happen) and a run (what is happening), as data. Texts are keys of the runbook's own catalogue.
 
+import type { TeamConsole } from './team.ts';
 import type { CalledConnection } from './runs/connections.ts';
 import type { WorkerLocation } from './places/worker.ts';
 import type { SlotRange } from '../slots.ts';
@@ -221,6 +222,8 @@ export interface RunSummary extends Pick<ConclusionDetails, 'changedNothing' | '
   readonly onlyWatches?: true;
   /** Absent: it is in the journals of the engine that tells of it. */
   readonly on?: WorkerLocation;
+  /** The console that has the run, or had it last. Absent if that is this one. */
+  readonly console?: TeamConsole;
   readonly profileId: string;
   readonly title: Text;
   /** Its MongoDB collection, or else the first two places that its plan changes. */

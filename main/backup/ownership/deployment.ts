@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { DATABASE_KINDS, type DatabaseKind } from '../../../shared/backups/annotations.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { discardAs } from '../../../shared/errors/discard.ts';
-import type { DeploymentIdentity } from '../../../shared/model/deployment.ts';
+import type { DeploymentIdentity, DeploymentServerIds } from '../../../shared/model/deployment.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { withTimeout } from '../../kit/within-time.ts';
@@ -71,6 +71,8 @@ export interface BackupDeployment {
   recentIdentity(): Promise<DeploymentIdentity>;
   /** Connects if need be. Other servers may have taken the place of the known ones, at the same addresses. */
   askServers(): Promise<void>;
+  /** The ids of the databases that answer now. Nothing is remembered. */
+  readServerIds(): Promise<DeploymentServerIds>;
   decide(listing: StoresListing): Promise<Ownership>;
   /** The last decision, unless it is old. */
   recentDecision(): Promise<Ownership>;
@@ -137,10 +139,7 @@ export function createBackupDeployment(
     known.addresses !== addresses &&
     databases.some((database) => known.identity.servers[database]);
 
-  async function meetServers(sets: readonly ListedBackup[] = [], mayConnect = false): Promise<void> {
-    if (!withServers) return;
-    const older = sets.filter(({ deployment }) => !deployment);
-    const { known } = await recall();
+  async function readServers(known: KnownDeployment | undefined, older: readonly ListedBackup[], mayConnect: boolean) {
     const { readMongoIds, readRedisIds } = await import('./read-servers.ts');
     const inTime = (work: Promise<DatabaseReading> | null) =>
       work && withTimeout(work, { clock, timeoutMs: SERVERS_TIMEOUT_MS }).catch(discardAs('unknown', null));
@@ -149,18 +148,23 @@ export function createBackupDeployment(
         inTime(mongo && readMongoIds(mongo, known?.identity.servers.mongo, older)),
         inTime(redis && readRedisIds(redis)),
       ]);
+    const [mongo, redis] = (await withServers?.(read, mayConnect).catch(discardAs('unknown'))) ?? [];
+    const found: Record<DatabaseKind, DatabaseReading | null | undefined> = { mongo, redis };
+    return { found, servers: { ...(mongo && { mongo: mongo.ids }), ...(redis && { redis: redis.ids }) } };
+  }
+
+  async function meetServers(sets: readonly ListedBackup[] = [], mayConnect = false): Promise<void> {
+    if (!withServers) return;
+    const older = sets.filter(({ deployment }) => !deployment);
+    const { known } = await recall();
     const isFirst =
       known?.machine !== (await viewpoint).machine || databases.some((database) => !known.identity.servers[database]);
-    const [mongo, redis] = await withServers(read, mayConnect || isFirst || isUnconfirmed(known)).catch(
-      discardAs('unknown', [null, null]),
-    );
-    if (!mongo && !redis) return;
-    const found: Record<DatabaseKind, DatabaseReading | null | undefined> = { mongo, redis };
+    const { found, servers } = await readServers(known, older, mayConnect || isFirst || isUnconfirmed(known));
+    if (!found.mongo && !found.redis) return;
     for (const set of older) {
       const held = DATABASE_KINDS.filter((database) => set[database]);
       if (held.length > 0 && held.every((database) => found[database]?.hasTaken(set))) ofTheseServers.add(set.id);
     }
-    const servers = { ...(mongo && { mongo: mongo.ids }), ...(redis && { redis: redis.ids }) };
     const empty = databases.filter((database) => found[database]?.isEmpty);
     await remember(await withReading({ servers, empty, silent: databases.filter((database) => !found[database]) }));
   }
@@ -326,6 +330,7 @@ export function createBackupDeployment(
     async askServers() {
       if ((await recall()).known?.addresses === addresses) await meetServers([], true); // otherwise the listing asks them
     },
+    readServerIds: async () => (await readServers((await recall()).known, [], true)).servers,
     decide,
     async claim(keys, isOwn) {
       const { listing } = await identify();

@@ -8,6 +8,7 @@ import type { DeploymentIdentity, DeploymentServerIds } from '../../../shared/mo
 const MAX_PREDECESSORS = 16;
 
 const ServerIds = z.strictObject({ processes: z.array(z.string()), data: z.array(z.string()) });
+export const ServerIdsSchema = z.strictObject({ mongo: ServerIds.optional(), redis: ServerIds.optional() });
 export const DeploymentId = z.string().regex(/^[0-9a-f]{12}$/);
 
 /** Parsing also puts the fields in the order that the seal of an encrypted backup covers. */
@@ -15,7 +16,7 @@ export const DeploymentIdentitySchema: z.ZodType<DeploymentIdentity> = z.strictO
   id: DeploymentId,
   sinceMs: z.number(),
   after: z.array(DeploymentId),
-  servers: z.strictObject({ mongo: ServerIds.optional(), redis: ServerIds.optional() }),
+  servers: ServerIdsSchema,
 });
 
 export const shortHash = (text: string): string => hash('sha256', text).slice(0, 12);

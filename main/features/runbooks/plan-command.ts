@@ -16,6 +16,7 @@ import { missingParameters, parseKeyValueArguments } from '../../terminal/parame
 import type { AppSession, CommonCliOptions } from '../../terminal/session.ts';
 import { requireRunbookById } from '../runs/known-run.ts';
 import { planJsonHelp, formatPlanLines, planView, type PlanView } from './plan-view.ts';
+import { catchUpBriefly } from '../../terminal/team.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { addWorkerLocationOptions, runLocallyOrOnWorker } from '../workers/where.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -92,6 +93,7 @@ export async function planRunbookFromArgs(
   requireNoMissingArguments(runbookId, missing);
   const chosen = await connectProfile(session);
   await connectProfilesOfRun(session, parameters, runbook);
+  await catchUpBriefly(session, chosen.profile.id);
   const plan = await app.call(
     'runbooks.plan',
     { profileId: chosen.profile.id, runbookId, parameters, from },

@@ -1,6 +1,6 @@
 // Asks for the answer to a manual step on a terminal. Without a terminal it says how to answer later.
 
-import type { RunbookInfo, RunState } from '../../../shared/model/run.ts';
+import { isRunActive, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
 import { escapeForTerminal, escapeLinesForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
 import { styleTerminalText } from '../../terminal/printer.ts';
@@ -77,6 +77,8 @@ export function answerStepHint(state: Pick<RunState, 'run' | 'plan' | 'waitingFo
 /** What somebody must do for it to go on; empty where it goes on by itself or is over. An interrupted run goes on with an answer too. */
 export function continueRunHints(state: RunState): readonly string[] {
   const { run, plan, steps } = state;
+  if (run.console && isRunActive(run.status))
+    return [escapeForTerminal(t('runsElsewhere', { runId: run.id, machine: run.console.machine }))];
   if (run.status === 'waiting') return [answerStepHint(state)];
   if (run.status === 'paused') return [t('toContinue', { command: marsadCommand('runs continue', [run.id]) })];
   if (run.status !== 'interrupted') return [];

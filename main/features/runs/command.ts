@@ -5,7 +5,14 @@ import { RECENT_RUNS } from '../../../shared/model/runs/history.ts';
 import { say } from '../../../shared/text.ts';
 import { continueRunHints } from './ask-step.ts';
 import { formatCliDateTime } from '../../terminal/figures.ts';
-import { requireRunbookById, runStateOf, requireRunSummary, runbookTextsOfRun } from './known-run.ts';
+import {
+  operatorOfRun,
+  requireRunbookById,
+  runStateOf,
+  requireRunSummary,
+  runbookTextsOfRun,
+  withTeamRuns,
+} from './known-run.ts';
 import { parseIntegerOption } from '../../terminal/parameters.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
 import { writeExportedDocument } from '../../terminal/printer.ts';
@@ -16,7 +23,7 @@ import { registerRecovery } from './recovery-commands.ts';
 import { ENGINE_TEXT_CATALOGUES } from '../../../shared/texts/say-server.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { addWorkerLocationOptions, runLocallyOrOnWorker } from '../workers/where.ts';
+import { addWorkerLocationOptions } from '../workers/where.ts';
 import { runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
 import { exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
@@ -25,6 +32,7 @@ import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { readCacheAdvice } from './stale-caches.ts';
 import { shownRunStatus } from '../../../shared/model/runs/shown-run.ts';
+import { catchUpWithTeam } from '../../terminal/team.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
 
 const t = terminalWords(en, ar);
@@ -32,7 +40,7 @@ const t = terminalWords(en, ar);
 const runsJson = (): string => `
 JSON (--json):
   list, ${t('json.list')}: [].runId, runbookId, profileId, title, status, startedMs, endedMs, operator, dryRun,
-                 reason, scheduleId (or null)
+                 reason, scheduleId (or null), console: null or {id, operator, machine, isTrusted}
   show, follow, answer, resume, undo, stop:${runJsonHelp()}
   ways: runId, readAtMs, serversRead, ways[]: way ("resume" | "undo" | "stop"), possible, reason, hash,
         steps[]: stepId, title, does ("run" | "is-done" | "clean" | "stays" | "unknown"), detail (or null)`;
@@ -43,26 +51,26 @@ export function registerRuns(program: Command): void {
     .description(t('help.runs.list'))
     .option('--count <n>', t('help.runs.list.count'), '20')
     .action((options: CommonCliOptions & { readonly count: string }) =>
-      runLocallyOrOnWorker(options, (session) =>
+      withTeamRuns(options, null, (session) =>
         listRuns(session, parseIntegerOption('--count', options.count, [1, 10_000])),
       ),
     );
   addWorkerLocationOptions(runs.command('show <run>'))
     .description(t('help.runs.show'))
     .action((runId: string, options: CommonCliOptions) =>
-      runLocallyOrOnWorker(options, (session) => showRun(session, runId)),
+      withTeamRuns(options, runId, (session) => showRun(session, runId)),
     );
   addJsonLinesOption(addWorkerLocationOptions(runs.command('follow <run>')))
     .description(t('help.runs.follow'))
     .action((runId: string, options: JsonLinesOption) =>
-      runLocallyOrOnWorker(withImpliedJsonFlag(options), (session) => follow(session, runId, options)),
+      withTeamRuns(withImpliedJsonFlag(options), runId, (session) => follow(session, runId, options)),
     );
   addWorkerLocationOptions(runs.command('report <run>'))
     .description(t('help.runs.report'))
     .option('--format <format>', t('help.runs.report.format'), 'markdown')
     .option('--out <file>', t('help.runs.report.out'))
     .action((runId: string, options: CommonCliOptions & ReportOptions) =>
-      runLocallyOrOnWorker(options, (session) => report(session, runId, options)),
+      withTeamRuns(options, runId, (session) => report(session, runId, options)),
     );
   registerOperatorCommands(runs);
   registerRecovery(runs);
@@ -74,7 +82,7 @@ function registerOperatorCommands(runs: Command): void {
     addWorkerLocationOptions(runs.command(`${name} <run>`))
       .description(t(`help.runs.${name}`))
       .action((runId: string, options: CommonCliOptions) =>
-        runLocallyOrOnWorker(options, async ({ app, printer, signal }) => {
+        withTeamRuns(options, runId, async ({ app, printer, signal }) => {
           await app.call(`runs.${name}`, { runId }, { signal });
           printer.result({ runId }, () => [t(done)]);
         }),
@@ -85,7 +93,7 @@ function registerOperatorCommands(runs: Command): void {
   addWorkerLocationOptions(runs.command('continue <run>'))
     .description(t('help.runs.continue'))
     .action((runId: string, options: CommonCliOptions) =>
-      runLocallyOrOnWorker(options, async (session) => {
+      withTeamRuns(options, runId, async (session) => {
         const { profileId } = await requireRunSummary(session, runId);
         await session.app.call('runs.continue', { profileId, runId }, { signal: session.signal });
         session.printer.result({ runId }, () => [t('continued')]);
@@ -95,7 +103,7 @@ function registerOperatorCommands(runs: Command): void {
     .description(t('help.runs.note'))
     .option('--step <step>', t('help.runs.note.step'))
     .action((runId: string, text: string, options: CommonCliOptions & { readonly step?: string }) =>
-      runLocallyOrOnWorker(options, async ({ app, printer, signal }) => {
+      withTeamRuns(options, runId, async ({ app, printer, signal }) => {
         await app.call('runs.note', { runId, stepId: options.step ?? null, text }, { signal });
         printer.result({ runId }, () => [t('noted')]);
       }),
@@ -104,11 +112,17 @@ function registerOperatorCommands(runs: Command): void {
     .description(t('help.runs.hand-over'))
     .option('--note <text>', t('help.runs.hand-over.note'), '')
     .action((runId: string, to: string, options: CommonCliOptions & { readonly note: string }) =>
-      runLocallyOrOnWorker(options, async ({ app, printer, signal }) => {
-        await app.call('runs.handOver', { runId, to, note: options.note }, { signal });
-        printer.result({ runId }, () => [t('handedOver', { operator: to })]);
-      }),
+      withTeamRuns(options, runId, (session) => handOver(session, runId, to, options.note)),
     );
+}
+
+/** Says where the colleague can go on with the run. */
+async function handOver(session: AppSession, runId: string, to: string, note: string): Promise<void> {
+  await session.app.call('runs.handOver', { runId, to, note }, { signal: session.signal });
+  const { profileId } = await requireRunSummary(session, runId);
+  const [history] = await catchUpWithTeam({ ...session, options: { ...session.options, profile: profileId } });
+  const isShared = history !== undefined && history.behind.length === 0;
+  session.printer.result({ runId, isShared }, () => [t(isShared ? 'handedOver' : 'handedOverHere', { operator: to })]);
 }
 
 async function listRuns(session: AppSession, most: number): Promise<void> {
@@ -135,6 +149,7 @@ async function listRuns(session: AppSession, most: number): Promise<void> {
       dryRun,
       reason,
       scheduleId,
+      console: runs[id]!.console ?? null,
     }));
   const open = Object.values(runs).filter(
     ({ status }) => status === 'waiting' || status === 'paused' || status === 'interrupted',
@@ -148,11 +163,11 @@ async function listRuns(session: AppSession, most: number): Promise<void> {
             (['run', 'status', 'began', 'operator', 'what', 'reason'] as const).map((name) => ({
               title: t(`column.${name}`).toUpperCase(),
             })),
-            newest.map(({ runId, status, dryRun, startedMs, operator, runbookId, profileId, reason }) => [
+            newest.map(({ runId, status, dryRun, startedMs, runbookId, profileId, reason }) => [
               runId,
               dryRun ? t('dry', { status: t(`status.${status}`) }) : t(`status.${shownRunStatus(runs[runId]!)}`),
               formatCliDateTime(startedMs),
-              escapeForTerminal(operator),
+              escapeForTerminal(operatorOfRun(runs[runId]!)),
               t('runOn', { runbook: runbookId, profile: profileId }),
               escapeForTerminal(reason),
             ]),

@@ -73,6 +73,7 @@ export function followRun(
         asked?.question.abort();
         asked = null;
       }
+      if (state.run.console) return false; // only its own console can answer it
       if (stepId === null || asked !== null || signal.aborted) return false;
       if (given?.stepId !== stepId && !canPromptUser()) {
         for (const line of [...formatWaitingStep(state, runbook), answerStepHint(state)]) printer.note(line);

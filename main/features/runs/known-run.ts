@@ -1,13 +1,16 @@
 // Finds the runbooks and runs that are named on the command line.
 
 import { isError } from '../../../shared/errors/kinds.ts';
-import type { RunbookInfo, RunState, RunSummary } from '../../../shared/model/run.ts';
+import { isRunActive, type RunbookInfo, type RunState, type RunSummary } from '../../../shared/model/run.ts';
 import { missingRunbookError } from '../../runbooks/engine/runbook.ts';
 import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import { withEngineRunTexts } from '../../../shared/texts/say-server.ts';
 import { textsOfRun } from '../../../shared/texts/texts.ts';
 import { findShadowedRunbook, findRunbook, runbookIdOfRun, shippedRunbookId } from '../../../shared/runbook-id.ts';
 import { appError } from '../../kit/app-error.ts';
+import type { ExitCode } from '../../terminal/exit-codes.ts';
+import { catchUpWithTeam } from '../../terminal/team.ts';
+import { runLocallyOrOnWorker, type WorkerLocationOptions } from '../workers/where.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -27,6 +30,25 @@ export async function requireRunbookById(session: AppSession, id: string): Promi
     runbooks,
     Object.values((await awaitStreamState(session, 'runbookFiles.watch', {})).files),
   );
+}
+
+/** Runs a command about one run, or about all. A run that goes on on this machine is reached at once, whatever the stores do. */
+export function withTeamRuns(
+  options: WorkerLocationOptions,
+  runId: string | null,
+  command: (session: AppSession) => Promise<ExitCode | void>,
+): Promise<void> {
+  return runLocallyOrOnWorker(options, async (session) => {
+    if (options.on !== undefined) return command(session);
+    const run = runId === null ? undefined : (await awaitStreamState(session, 'runs.watch', {})).runs[runId];
+    if (!run || run.console || !isRunActive(run.status)) await catchUpWithTeam(session);
+    return command(session);
+  });
+}
+
+/** The operator, with the machine unless it is this one. */
+export function operatorOfRun({ operator, console }: Pick<RunSummary, 'operator' | 'console'>): string {
+  return console ? t('operatorOn', { operator, machine: console.machine }) : operator;
 }
 
 /** Throws `not_found`. */

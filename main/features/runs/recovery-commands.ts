@@ -10,8 +10,15 @@ import { connectProfilesOfRun, connectProfile, findProfile } from '../../termina
 import { promptChangeConfirmation } from '../../terminal/confirm-target.ts';
 import { exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
 import type { PresetStepAnswer } from './follow-run.ts';
-import { findRunbookOfRun, runStateOf, requireRunSummary, runbookTextsOfRun } from './known-run.ts';
-import { escapeMessageForTerminal } from '../../terminal/printable.ts';
+import {
+  findRunbookOfRun,
+  operatorOfRun,
+  runStateOf,
+  requireRunSummary,
+  runbookTextsOfRun,
+  withTeamRuns,
+} from './known-run.ts';
+import { escapeForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
 import { styleTerminalText } from '../../terminal/printer.ts';
 import {
   addJsonLinesOption,
@@ -25,9 +32,10 @@ import type { AppSession, CommonCliOptions } from '../../terminal/session.ts';
 import { formatSection } from '../../terminal/table.ts';
 import { addLeaseTakeOverOption, parseLeaseTakeOver, planAndRun, type LeaseTakeOverOption } from './run-command.ts';
 import { runbookTranslator, terminalWords } from '../../terminal/words.ts';
-import { addWorkerLocationOptions, runLocallyOrOnWorker } from '../workers/where.ts';
+import { addWorkerLocationOptions } from '../workers/where.ts';
 import { canUndoRun, UNDO_RUNBOOK } from '../../../shared/model/runs/shown-run.ts';
-import { canPromptUser } from '../../terminal/terminal.ts';
+import { formatPlanLines, planView } from '../runbooks/plan-view.ts';
+import { canPromptUser, withTerminalPrompt } from '../../terminal/terminal.ts';
 import { appError } from '../../kit/app-error.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -45,7 +53,7 @@ export function registerRecovery(runs: Command): void {
   addWorkerLocationOptions(runs.command('ways <run>'))
     .description(t('help.runs.ways'))
     .action((runId: string, options: CommonCliOptions) =>
-      runLocallyOrOnWorker(options, async (session) => {
+      withTeamRuns(options, runId, async (session) => {
         const { texts, profileId } = await connectRun(session, runId);
         const view = waysView(
           await session.app.call('runs.ways', { runId }, { signal: session.signal }),
@@ -60,7 +68,7 @@ export function registerRecovery(runs: Command): void {
     (way === 'stop' ? command : addJsonLinesOption(addLeaseTakeOverOption(command)))
       .description(t(`help.runs.${way}`))
       .action((runId: string, options: RecoveryFlags) =>
-        runLocallyOrOnWorker(withImpliedJsonFlag(options), (session) =>
+        withTeamRuns(withImpliedJsonFlag(options), runId, (session) =>
           way === 'undo' ? undoRun(session, runId, options) : recover(session, runId, way, options),
         ),
       );
@@ -69,7 +77,7 @@ export function registerRecovery(runs: Command): void {
     .description(t('help.runs.answer'))
     .option('--note <text>', t('help.runs.answer.note'), '')
     .action((runId: string, stepId: string, answer: string, options: RecoveryFlags & { readonly note: string }) =>
-      runLocallyOrOnWorker(withImpliedJsonFlag(options), (session) =>
+      withTeamRuns(withImpliedJsonFlag(options), runId, (session) =>
         answerRun(session, runId, { stepId, answer, note: options.note }, options),
       ),
     );
@@ -118,7 +126,9 @@ async function recover(
   const found = waysView(await app.call('runs.ways', { runId }, { signal }), texts, profileId);
   if (newPlanLines(found).length > 0) onTargetChanged?.();
   const shown = found.ways.find((candidate) => candidate.way === way)!;
+  const isTakenOver = way !== 'stop' && shown.possible && (await showPlanOfOtherConsole(session, runId, texts));
   for (const line of [...wayLines(shown), ...newPlanLines(found)]) printer.note(line);
+  if (isTakenOver) await confirmTakeOver(session, options);
   const choice = { profileId, runId, hash: options.hash ?? shown.hash, reason: reason ?? options.reason };
   if (way === 'stop') await app.call('runs.stop', choice, { signal });
   else await app.call(`runs.${way}`, { ...choice, takeOver: parseLeaseTakeOver(options) }, { signal });
@@ -133,6 +143,28 @@ async function recover(
       : await printRun(session, runId, runbook, options, { given, isUndo: way === 'undo' });
   const isAsWanted = way === 'stop' ? view.status === 'stopped' : way === 'undo' && view.status === 'cancelled';
   return exitCodeOfRun(isAsWanted ? 'done' : view.status);
+}
+
+/** True if another console had the run last. Nobody here has seen its plan then. */
+async function showPlanOfOtherConsole(
+  session: AppSession,
+  runId: string,
+  texts: RunbookInfo['texts'],
+): Promise<boolean> {
+  const { run, plan } = await runStateOf(session, runId);
+  if (!run.console) return false;
+  const heading = escapeForTerminal(
+    t('takenFrom', { operator: operatorOfRun({ ...run, operator: run.console.operator }) }),
+  );
+  for (const line of [heading, ...formatPlanLines(planView(plan, { texts })), '']) session.printer.note(line);
+  return true;
+}
+
+async function confirmTakeOver({ signal }: AppSession, { yes, hash, confirm }: RecoveryFlags): Promise<void> {
+  if (yes === true || hash !== undefined || confirm !== undefined) return;
+  if (!canPromptUser()) throw appError('bad_request', 'team.confirm-take-over');
+  const answer = await withTerminalPrompt(signal, (ask) => ask(t('takeOver')));
+  if (!/^y(es)?$/i.test(answer.trim())) throw appError('cancelled', 'terminal.nothing-started');
 }
 
 async function printStopped(session: AppSession, runId: string, options: JsonLinesOption): Promise<RunResult> {

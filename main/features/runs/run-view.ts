@@ -24,6 +24,7 @@ const t = terminalWords(en, ar);
 export const runJsonHelp = (): string => `
   runId, runbookId, profileId, title, startedMs, endedMs, tookMs, operator, reason, planHash, dryRun, approvedBy (or null),
   status ("running" | "waiting" | "paused" | "done" | "incomplete" | "blocked" | "failed" | "cancelled" | "stopped" | "interrupted"),
+  console: null or {id, operator, machine, isTrusted}
   changedNothing (${t('json.changedNothing')})
   waitingFor: ${t('json.waitingFor')}
   steps[]: id, title, status, isUnmet, isUnproven, startedMs, endedMs, attempt,
@@ -65,6 +66,7 @@ export function runView(
     endedMs: run.endedMs,
     tookMs: run.endedMs === null ? null : run.endedMs - run.startedMs,
     operator: run.operator,
+    console: run.console ?? null,
     reason: run.reason,
     planHash: run.planHash,
     dryRun: run.dryRun,
@@ -191,6 +193,9 @@ const READING_INDENT = ' '.repeat(12);
 /** With every step and note: for a run that is looked at afterwards. */
 export function formatRunDetails(view: RunResult): string[] {
   return [
+    ...(view.console
+      ? [escapeForTerminal(t('operatorOn', { operator: view.operator, machine: view.console.machine }))]
+      : []),
     ...formatSection(
       t('steps'),
       view.steps.map(

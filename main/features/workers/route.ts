@@ -12,7 +12,10 @@ export function routeToWorkers<Handlers extends object>(
 ): Handlers {
   async function destinationOf({ on, profileId, runId }: ForwardedCallInput): Promise<WorkerDestination | undefined> {
     if (on && profileId !== undefined) return { on, profileId };
-    if (runId === undefined || engine.runbooks.summaryOf(runId)) return undefined;
+    if (runId === undefined) return undefined;
+    // A worker's runs also arrive through the team's history.
+    const run = engine.runbooks.summaryOf(runId);
+    if (run && !run.console) return undefined;
     return (await engine.workers()).runOf(runId);
   }
 

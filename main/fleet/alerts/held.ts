@@ -21,6 +21,7 @@ export function alertsSuppressedByRuns(
 ): readonly AlertSuppression[] {
   return Object.values(runbooks.runs.get().state.runs)
     .filter((run) => run.profileId === profileId && run.status === 'running' && !run.dryRun)
+    .filter((run) => run.console?.isTrusted !== false) // whoever can write to a store must not silence alerts
     .flatMap(({ id }) => {
       const { plan } = runbooks.run(id).get().state;
       if (plan.effect === 'read') return [];

@@ -43,7 +43,25 @@ export function verifyApproval(check: VerifyApprovalOptions): VerifiedApproval {
   return { approvedBy: approver.name, approval };
 }
 
-function trustedApprover({ profile }: VerifyApprovalOptions, { publicKey, approver }: Approval): Approver {
+/** For a run that another console began, and that this one takes over. Its approval may have expired since, and its approver may be the one who goes on. */
+export function verifyPastApproval(plan: Plan, profile: Profile, approvalText: string): void {
+  const approval = parseApproval(approvalText);
+  const approver = trustedApprover({ profile }, approval);
+  requireSignature(approval, approver);
+  requireSecondPerson({ profile, ownPublicKey: null, operator: approval.requester }, approval, approver);
+  if (approval.planHash === plan.hash) return;
+  const values = {
+    what: errorPart('thing.plan'),
+    approved: approval.planHash.slice(0, 12),
+    now: plan.hash.slice(0, 12),
+  };
+  throw appError('conflict', 'approvals.approval-not', values, { retryable: false });
+}
+
+function trustedApprover(
+  { profile }: Pick<VerifyApprovalOptions, 'profile'>,
+  { publicKey, approver }: Approval,
+): Approver {
   const approvers = profile.approval?.approvers ?? [];
   const known = approvers.find((each) => each.publicKey === publicKey);
   if (known) return known;
@@ -62,7 +80,7 @@ function requireSignature(approval: Approval, { name, publicKey }: Approver): vo
 }
 
 function requireSecondPerson(
-  { ownPublicKey, operator, profile }: VerifyApprovalOptions,
+  { ownPublicKey, operator, profile }: Pick<VerifyApprovalOptions, 'ownPublicKey' | 'operator' | 'profile'>,
   approval: Approval,
   { name, publicKey }: Approver,
 ): void {

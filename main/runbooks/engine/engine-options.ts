@@ -5,6 +5,7 @@ import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { Plan, RunSummary } from '../../../shared/model/run.ts';
 import type { AuditLog } from '../../kit/audit/audit-log.ts';
+import type { SharedRuns } from '../../team/team-history.ts';
 import type { OpenLeasedRun } from '../lease/lease.ts';
 import type { JournalEntry } from './records/journal.ts';
 import type { Runbook, RunbookContext, RunbookSource } from './runbook.ts';
@@ -30,6 +31,10 @@ export interface RunbookEngineOptions {
    * it writes the run to the journal: the approval is then spent. `use` throws `conflict` if another run spent it first.
    */
   approve?(plan: Plan, approval: string, request: StartRunRequest): Promise<Approval>;
+  /** Throws an AppError unless an approver of `profile` has signed this plan. It is for a run that has begun, so the approval may have expired. */
+  verifyPastApproval?(plan: Plan, profile: Profile, approval: string): Promise<void>;
+  /** Without it, the engine knows only the runs of this machine. */
+  readonly team?: SharedRuns;
   /** Makes a PDF of a run's report. Without it, PDF is `unsupported`. */
   pdfOf?(
     markdown: string,

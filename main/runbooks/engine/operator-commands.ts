@@ -1,6 +1,6 @@
 // What operators do to a run: cancel, pause, continue, answer, note, hand over. `sendRunControlCommand` finds the run. If this process runs
 // it, the command takes effect at once. If another console on this machine runs it, that console gets the command as a file and
-// answers. A run that has ended only takes notes.
+// answers. A run that has ended, or that another machine runs, only takes notes.
 
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
@@ -23,6 +23,7 @@ import {
   type WriteJournal,
 } from './records/journal.ts';
 import type { RunList, RunView } from './records/run-list.ts';
+import { nextRemark } from './records/run-record.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
 import type { RunExecutionContext } from './step-context.ts';
 import type { TargetLocks } from './target-locks.ts';
@@ -72,12 +73,19 @@ export async function sendRunControlCommand(
 ): Promise<void> {
   const view = list.view(runId);
   const { state, isDamaged } = view.record();
-  const { status, operator } = state.run;
+  const { status, operator, console } = state.run;
   const active = runner.active(runId);
   if (active && isRunActive(status)) return applyCommand(options, active, command, operator);
   await active?.ended; // it has closed its journal, or is about to, and still holds its lock
   const by = options.operator();
-  if (isRunActive(status)) return askOwner(options, runId, by, command);
+  if (isRunActive(status) && !console) return askOwner(options, runId, by, command);
+  if (isRunActive(status) && console && command.kind !== 'note')
+    throw appError(
+      'conflict',
+      'team.run-elsewhere',
+      { runId, operator, machine: console.machine },
+      { retryable: false },
+    );
   const isPossible = command.kind === 'note' || (command.kind === 'handOver' && status === 'interrupted');
   if (!isPossible || isDamaged) {
     throw appError(
@@ -90,8 +98,8 @@ export async function sendRunControlCommand(
   if (command.kind === 'handOver') await auditHandOver(options, state.run, command, by);
   const unlock = await locks.lockRun(runId);
   try {
-    const entry = { ...eventOf(command, by), atMs: options.clock.now() };
-    await addToJournal(options, runId, [entry]);
+    const entry = { ...eventOf(command, by), atMs: options.clock.now(), position: nextRemark(view.record()) };
+    await addToJournal(options, state.run, [entry]);
     view.apply(entry);
   } finally {
     await unlock();

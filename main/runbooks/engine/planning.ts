@@ -30,6 +30,7 @@ import { appError } from '../../kit/app-error.ts';
 import { asAwaited, waitForChecksMs } from './plan/passing-checks.ts';
 import { refuseIgnoredParameters } from '../../steps/ignored-parameters.ts';
 import { liveWarning, generalWarning, lossWarning } from '../../steps/make-steps.ts';
+import { requireTrusted } from './team/take-over.ts';
 import { loadRun } from './records/load-run.ts';
 
 interface PlannedRun {
@@ -54,12 +55,16 @@ const REMEMBERED_PLANS = 50;
 
 export function createRunbookPlanner(options: RunbookEngineOptions, list: RunList): RunbookPlanner {
   const newest = new Map<string, PlannedRun>();
-  const run = (runId: string) => loadRun(options.dataFolder, runId)?.state ?? null;
+  const load = (runId: string) => loadRun(options.dataFolder, runId, options.team);
   const journalsOf = (profileId: string): NonNullable<RunbookContext['journals']> => ({
-    run,
+    run(runId) {
+      const record = load(runId);
+      if (record) requireTrusted(record);
+      return record?.state ?? null;
+    },
     async since(runbookId, sinceMs) {
       const all = await list.history({ profileId, runbookIds: [runbookId], limit: Infinity });
-      return all.flatMap(({ id, startedMs }) => (startedMs >= sinceMs && run(id)) || []);
+      return all.flatMap(({ id, startedMs }) => (startedMs >= sinceMs && load(id)?.state) || []);
     },
   });
   return {
@@ -86,7 +91,8 @@ function* earlierRuns({ runs, find }: RunList, runbook: Runbook, profileId: stri
   for (const run of Object.values(runs.get().state.runs)) {
     const isOfIt = runbookIdOfRun(run) === qualifiedRunbookId(runbook) && run.profileId === profileId && !run.dryRun;
     const view = isOfIt && find(run.id);
-    if (view) yield view.record();
+    // The runs of other machines may be of another version, or forged.
+    if (view && view.record().takenFrom.length === 0) yield view.record();
   }
 }
 
@@ -251,7 +257,9 @@ function stepsFrom(steps: readonly Step[], from: string | null): readonly Step[]
 }
 
 /** Rebuilds the steps that a run's plan names. Throws `unsupported` if this version of the runbook has other steps. */
-export function stepsOfRun(runbook: Runbook, { data, state }: RunRecord): readonly Step[] {
+export function stepsOfRun(runbook: Runbook, record: RunRecord): readonly Step[] {
+  requireTrusted(record);
+  const { data, state } = record;
   const planned = new Set(state.plan.steps.map(({ id }) => id));
   const steps = [...runbook.steps(data), ...cureGoalSteps(runbook, state.plan.parameters)].filter(({ id }) =>
     planned.has(id),
@@ -276,7 +284,7 @@ function interruptedRunWarnings(
       const record = view(run.id).record();
       if (record.state.plan.effect === 'read') return false;
       const other = library.find(runbookIdOfRun(run));
-      if (other === undefined || record.isOfOtherRelease) return true;
+      if (other === undefined || record.isOfOtherRelease || record.isOnlyShown) return true;
       return runbookTargetAreas(other, record.data).some((area) => areas.includes(area));
     })
     .sort((a, b) => a.startedMs - b.startedMs)

@@ -17,11 +17,12 @@ import { readStateAfterRun } from './audit/state-after.ts';
 import { stepsOfRun } from './planning.ts';
 import { loadRun } from './records/load-run.ts';
 import type { RunView } from './records/run-list.ts';
-import { runNeedsRecovery } from './records/run-record.ts';
+import { nextTurn, runNeedsRecovery } from './records/run-record.ts';
 import { findWays, requireRecoverable, whyStepsAreUnknown } from './recovery/options.ts';
 import type { RunbookContext } from './runbook.ts';
 import { requireAuditReason, type RunbookEngineParts } from './start-run.ts';
 import { NEVER_ABORTED_SIGNAL } from './step-context.ts';
+import type { TargetLockRequest } from './target-locks.ts';
 
 /** Confirms one of the ways out. */
 export interface RunRecoveryRequest extends Pick<StartRunRequest, 'takeOver'> {
@@ -42,7 +43,8 @@ export async function readRecoveryOptions(parts: RunbookEngineParts, runId: stri
     if (!(thrown instanceof AppError)) throw thrown;
     context = thrown;
   }
-  return findWays(parts, view, context);
+  const { intents: _intents, ...found } = await findWays(parts, view, context);
+  return found;
 }
 
 /** Goes on with the run, or cleans up after it. Checks everything while the servers are locked, so only one console can do it. */
@@ -53,36 +55,49 @@ export async function resumeOrUndo(
   choice: RunRecoveryRequest,
 ): Promise<void> {
   const { options, runner } = parts;
-  const { reason, takeOver = null } = choice;
+  const { reason } = choice;
   const library = await options.library.load();
   const view = await chosenRun(parts, runId, reason);
-  const { state, data, isOfOtherRelease } = view.record();
+  const { state, data, isOfOtherRelease, isOnlyShown } = view.record();
   const { run } = state;
   const { profileId, dryRun } = run;
   const runbook = library.find(runbookIdOfRun(run));
-  if (!runbook || isOfOtherRelease)
+  if (!runbook || isOfOtherRelease || isOnlyShown)
     throw appError('blocked', 'runbook.way-not-possible', {
       reason: engineTextToWording(whyStepsAreUnknown(view.record())),
     });
   const operator = options.operator();
   const undo = way === 'undo';
   let cleaned: readonly string[] = [];
-  await runner.begin({
-    target: { runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun: true },
-    async prepare({ context }) {
-      reload(parts, view);
-      if (!undo) await requireRunbookAvailable(context, runbook);
-      const { steps } = requireWay(await findWays(parts, view, context), way, choice.hash);
-      cleaned = steps.filter(({ does }) => does === 'clean').map(({ stepId }) => stepId);
-      if (takeOver) await auditRun(options, run, 'run.takeOver', 'started', { who: operator, why: takeOver.reason });
-      await auditRun(options, run, `run.${way}`, 'started', { who: operator, why: reason });
-      return { type: 'resumed', operator, reason, process: ownProcessIdentity(), undo, atMs: options.clock.now() };
-    },
-    show(entries) {
-      for (const entry of entries) view.apply(entry);
-      return view;
-    },
-    work: undo ? (execution) => undoSteps(execution, cleaned) : runSteps,
+  const begin = (takeOver: TargetLockRequest['takeOver']): Promise<void> =>
+    runner.begin({
+      target: { runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun: true },
+      async prepare({ context }) {
+        reload(parts, view);
+        if (!undo) await requireRunbookAvailable(context, runbook);
+        const found = await findWays(parts, view, context);
+        const { steps } = requireWay(found, way, choice.hash);
+        cleaned = steps.filter(({ does }) => does === 'clean').map(({ stepId }) => stepId);
+        if (takeOver) await auditRun(options, run, 'run.takeOver', 'started', { who: operator, why: takeOver.reason });
+        await auditRun(options, run, `run.${way}`, 'started', { who: operator, why: reason });
+        const [atMs, position] = [options.clock.now(), nextTurn(view.record())];
+        return [
+          { type: 'resumed', operator, reason, process: ownProcessIdentity(), undo, atMs, position },
+          ...found.intents,
+        ];
+      },
+      show(entries) {
+        for (const entry of entries) view.apply(entry);
+        return view;
+      },
+      work: undo ? (execution) => undoSteps(execution, cleaned) : runSteps,
+    });
+  await begin(choice.takeOver ?? null).catch((error: unknown) => {
+    // The machine that has gone still has the run's own lease. Taking over the run means taking that, once it has expired.
+    const { details } = error instanceof AppError ? error : {};
+    if (!run.console || choice.takeOver || details?.['runId'] !== runId || details['takeOverPossible'] !== true)
+      throw error;
+    return begin({ reason: reason || runId });
   });
 }
 
@@ -108,10 +123,17 @@ export async function stopRun(
       return list.remove(runId);
     }
     const entries = [
-      { type: 'stopped', by, reason, stays: steps.map(({ stepId }) => stepId), atMs },
+      {
+        type: 'stopped',
+        by,
+        reason,
+        stays: steps.map(({ stepId }) => stepId),
+        atMs,
+        position: nextTurn(view.record()),
+      },
       { type: 'end', status: 'stopped', error: null, auditHead, atMs },
     ] as const;
-    await addToJournal(options, runId, entries);
+    await addToJournal(options, state.run, entries);
     for (const entry of entries) view.apply(entry);
   } finally {
     await unlock();
@@ -135,6 +157,7 @@ async function chosenRun(
   reason: string,
 ): Promise<RunView> {
   const view = list.view(runId);
+  await options.team?.sync(view.record().state.run.profileId).catch(discardAs('unknown')); // a colleague may have gone on with it
   requireRecoverable(view.record());
   await runner.active(runId)?.ended; // a run that was just interrupted may still be giving back its leases
   const { run, plan } = view.record().state;
@@ -149,7 +172,7 @@ async function chosenRun(
 /** Reads the journal again once the run is locked. Throws `conflict` if another console has gone on with the run. */
 function reload({ options }: RunbookEngineParts, view: RunView): void {
   const runId = view.record().state.run.id;
-  const record = loadRun(options.dataFolder, runId);
+  const record = loadRun(options.dataFolder, runId, options.team);
   if (record !== null) view.change(() => record);
   if (record !== null && runNeedsRecovery(record)) return;
   throw appError('conflict', 'runbook.another-console-gone-with-run', { runId }, { retryable: false });

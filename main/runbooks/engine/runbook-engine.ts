@@ -46,6 +46,7 @@ import { newestRunFirst } from './records/run-index.ts';
 import { createRunList } from './records/run-list.ts';
 import type { RunActions } from './run-actions.ts';
 import { runbookTargetAreas } from './target-locks.ts';
+import { createRunWatcher } from './team/watch-runs.ts';
 import { isRunHalfDone } from './records/run-record.ts';
 
 export interface RunbookEngine {
@@ -106,6 +107,7 @@ export async function createRunbookEngine(options: RunbookEngineOptions): Promis
   let loaded: RunActions | undefined;
   const isOwn = (runId: string): boolean => loaded?.runner.active(runId) !== undefined;
   const list = await createRunList(options, isOwn);
+  options.team?.watchRuns(createRunWatcher(options, options.team, list, isOwn));
   lifetime.add(() => loaded?.runner.close());
 
   async function actions(): Promise<RunActions> {
@@ -145,7 +147,8 @@ export async function createRunbookEngine(options: RunbookEngineOptions): Promis
     stop: async (runId, choice) => (await actions()).stop(runId, choice),
     report: async (...asked) => (await actions()).report(...asked),
     areas(runId) {
-      const { state, data } = list.view(runId).record();
+      const { state, data, isOnlyShown, isOfOtherRelease } = list.view(runId).record();
+      if (isOnlyShown || (isOfOtherRelease && state.run.console)) return ['redis', 'mongo'];
       const runbook = library.loaded()?.find(runbookIdOfRun(state.run));
       if (runbook !== undefined) return runbookTargetAreas(runbook, data);
       // It is the run of another console: its code is not loaded here yet, or it is a file that only that console has.

@@ -22,13 +22,14 @@ import type { TargetLockRequest, TargetLocks } from './target-locks.ts';
 import { appError } from '../../kit/app-error.ts';
 import { auditStates } from './audit/rows.ts';
 import { readStateAfterRun } from './audit/state-after.ts';
+import { shareJournal } from './team/share-journal.ts';
 import { createRunUndoLogs } from './records/undo-logs.ts';
 
 interface RunToBegin {
   /** The servers that the run locks. */
   readonly target: TargetLockRequest;
-  /** Is called once the servers are locked. It throws if the run may not begin, and otherwise returns the journal's first entry. */
-  prepare(opened: LeasedRun<RunbookContext>): Promise<JournalEntry>;
+  /** Is called once the servers are locked. It throws if the run may not begin, and otherwise returns the journal's first entries. */
+  prepare(opened: LeasedRun<RunbookContext>): Promise<readonly JournalEntry[]>;
   /** Is called once the journal's first entries are on disk, to add the run to the list of runs. */
   show(entries: readonly JournalEntry[]): RunView;
   readonly work: (execution: RunExecutionContext) => Promise<RunOutcome>;
@@ -55,14 +56,16 @@ export function createRunbookRunner(options: RunbookEngineOptions, locks: Target
     let journal: Journal | undefined;
     try {
       const observer = await options.contextOf(target.profileId, NEVER_ABORTED_SIGNAL);
-      const entries = [await prepare(opened), ...leaseEntries(opened, takeOver, clock.now())];
+      const entries = [...(await prepare(opened)), ...leaseEntries(opened, takeOver, clock.now())];
       const writing = (journal = await openJournal(dataFolder, runId, options.onJournal));
       await Promise.all(entries.map((entry) => writing.append(entry)));
       const view = show(entries);
+      const share = shareJournal(options, view, () => controller.abort(CONSOLE_CLOSED_ERROR));
       const write: WriteJournal = async (event) => {
         const entry = { ...event, atMs: clock.now() };
         await writing.append(entry);
         view.apply(entry);
+        await share(entry);
       };
       const control = createRunControl(view, write);
       const { untilContinued, untilAnswered } = control;

@@ -53,7 +53,7 @@ export async function startRun(parts: RunbookEngineParts, request: StartRunReque
     known?.plan.runbookId === runbook.id ? known : await planner.plan(runbook, context, { parameters, from });
   await runner.begin({
     target: { runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun: false },
-    prepare: (opened) => confirmPlan(parts, request, runbook, opened.context, runId),
+    prepare: async (opened) => [await confirmPlan(parts, request, runbook, opened.context, runId)],
     show: (entries) => list.add(replayJournal(entries)),
     work: dryRun ? executeDryRun : runSteps,
   });
@@ -88,6 +88,7 @@ async function confirmPlan(
     process: ownProcessIdentity(),
     dryRun,
     approvedBy,
+    ...(approval && { approval: request.approval! }),
     parentRunId: request.parentRunId ?? null,
     incidentId: request.incidentId ?? null,
     scheduleId: request.scheduleId ?? null,

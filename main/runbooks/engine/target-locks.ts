@@ -73,7 +73,7 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
           ...needs,
           changesOnlyCollections: runbook.touches?.(data).collectionActions !== undefined,
           holder: { operator, host: hostname(), pid: process.pid, runId, runbookId: runbook.id },
-          hasEnded: (holder) => hasRunEnded(dataFolder, holder),
+          hasEnded: (holder) => hasRunEnded(options, holder),
           mayWrite: !dryRun && runbook.effect !== 'read',
           takeOver,
           signal: controller.signal,
@@ -103,9 +103,10 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
 }
 
 /** A run on another machine that shares the data folder only looks interrupted from here. */
-async function hasRunEnded(dataFolder: string, { runId, host }: LeaseHolder): Promise<boolean> {
-  const record = loadRun(dataFolder, runId);
-  if (record === null || record.isDamaged) return false;
+async function hasRunEnded({ dataFolder, team }: RunbookEngineOptions, { runId, host }: LeaseHolder): Promise<boolean> {
+  const record = loadRun(dataFolder, runId, team);
+  // What a file in a store says must not take a lease from its holder.
+  if (record === null || record.isDamaged || record.state.run.console) return false;
   const { status } = record.state.run;
   return isRunFinished(status) || (status === 'interrupted' && host === hostname());
 }

@@ -1,6 +1,7 @@
 // The ways out of a run that was interrupted, as data.
 
 import type { SuggestedRunbook } from '../run.ts';
+import type { TeamConsole } from '../team.ts';
 import type { Text } from '../../text.ts';
 
 /** A way out of an interrupted run, with its own plan. */
@@ -31,5 +32,7 @@ export interface RunRecoveryOptions {
   readonly isDamaged?: true;
   /** The same job as a new plan. It is present if the run cannot be resumed because its target has changed. */
   readonly newPlan?: SuggestedRunbook;
+  /** The other consoles that have worked on the run. Absent if there are none. */
+  readonly takenFrom?: readonly TeamConsole[];
   readonly ways: readonly RunRecoveryOption[];
 }

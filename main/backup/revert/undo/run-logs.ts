@@ -87,7 +87,8 @@ async function opened(
 async function placeWith(backups: BackupCatalogue, name: UndoLogName) {
   const look = async (objects: ObjectStore) => {
     const header = await readHeader(objects, folderOf(name));
-    return header?.profileId === name.profileId ? { objects, key: header.key } : null;
+    // Another console may have begun it, under its own id for the connection.
+    return header && { objects, key: header.key };
   };
   let found = await look(privateFolder(backups.dataFolder));
   const errors: unknown[] = [];

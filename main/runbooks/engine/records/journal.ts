@@ -2,7 +2,7 @@
 // because a later process knows a run from its journal alone. A torn last line (power cut) is dropped.
 
 import { existsSync, statSync } from 'node:fs';
-import { readdir, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { ErrorData } from '../../../../shared/errors.ts';
 import { discard, discardAs } from '../../../../shared/errors/discard.ts';
@@ -24,6 +24,7 @@ import type { AuditLog } from '../../../kit/audit/audit-log.ts';
 import { openJsonLinesFile, readJsonLinesSync } from '../../../kit/files/line-file.ts';
 import { ifMissing } from '../../../kit/files/missing.ts';
 import type { ProcessIdentity } from '../../../kit/process/process-identity.ts';
+import type { SharedRuns } from '../../../team/team-history.ts';
 import type { LeaseView } from '../../lease/lease.ts';
 import { errorPart } from '../../../kit/app-error.ts';
 import { fsyncFolder } from '../../../kit/platform/files.ts';
@@ -53,6 +54,8 @@ export type JournalEvent =
       readonly process: ProcessIdentity;
       readonly dryRun: boolean;
       readonly approvedBy: string | null;
+      /** The signed approval, which a console that takes the run over checks by its own rules. */
+      readonly approval?: string;
       readonly parentRunId: string | null;
       readonly incidentId: string | null;
       readonly scheduleId: string | null;
@@ -137,7 +140,18 @@ export type JournalEvent =
       readonly auditHead: AuditChainHead | null;
     };
 
-export type JournalEntry = JournalEvent & { readonly atMs: number };
+/**
+ * Where an entry, and those after it, belong among the entries of other consoles: the number of the turn, and 0 for the entry that begins it,
+ * or else the number of a remark on a run that this console is not executing.
+ */
+export type JournalPosition = readonly [turn: number, remark: number];
+
+export type JournalEntry = JournalEvent & { readonly atMs: number; readonly position?: JournalPosition };
+
+export interface WrittenJournal {
+  readonly entries: readonly JournalEntry[];
+  readonly isDamaged: boolean;
+}
 
 /** Adds an event to the journal of a running run, and shows it. Resolves when it is on disk. */
 export type WriteJournal = (event: JournalEvent) => Promise<void>;
@@ -172,8 +186,8 @@ export function journalFile(dataFolder: string, runId: string): string {
 /** Changes whenever the file or folder does. 0 if it cannot be seen. */
 export function changeStampOf(path: string): number {
   try {
-    const { size, nlink, ctimeMs } = statSync(path);
-    return size + nlink + Math.floor(ctimeMs);
+    const found = statSync(path, { throwIfNoEntry: false });
+    return found ? found.size + found.nlink + Math.floor(found.ctimeMs) : 0;
   } catch (error) {
     discard('unknown', error);
     return 0;
@@ -213,8 +227,12 @@ function watched(file: Journal, onJournal: OnJournal): Journal {
 
 /** Adds entries to the journal of a run that no console is running. */
 export async function addToJournal(
-  { dataFolder, onJournal }: { readonly dataFolder: string; readonly onJournal?: OnJournal },
-  runId: string,
+  {
+    dataFolder,
+    onJournal,
+    team,
+  }: { readonly dataFolder: string; readonly onJournal?: OnJournal; readonly team?: SharedRuns },
+  { id: runId, profileId }: RunSummary,
   entries: readonly JournalEntry[],
 ): Promise<void> {
   const journal = await openJournal(dataFolder, runId, onJournal);
@@ -223,13 +241,11 @@ export async function addToJournal(
   } finally {
     await journal.close();
   }
+  team?.noteGrowth(profileId, runId);
 }
 
 /** Reads the entries up to the first damaged line. A torn last line is no damage, because the run did not go on after it. */
-export function readJournal(
-  dataFolder: string,
-  runId: string,
-): { readonly entries: readonly JournalEntry[]; readonly isDamaged: boolean } {
+export function readJournal(dataFolder: string, runId: string): WrittenJournal {
   const path = journalFile(dataFolder, runId);
   const { lines, isDamaged } = readJsonLinesSync(path);
   if (hasNewerFormatVersion(JOURNAL_VERSION, lines[0])) throw newerVersionError(path);
@@ -244,6 +260,7 @@ export function readJournal(
 /** Takes a run whose journal cannot be read off the list. The journal itself is not touched. */
 export async function dismissJournal(dataFolder: string, runId: string): Promise<void> {
   const folder = dirname(journalFile(dataFolder, runId));
+  await mkdir(folder, { recursive: true, mode: 0o700 }); // the run may be another console's
   await writeFile(join(folder, DISMISSED_MARK), '', { mode: 0o600 });
   await fsyncFolder(folder);
 }
@@ -252,10 +269,10 @@ export function isJournalDismissed(dataFolder: string, runId: string): boolean {
   return existsSync(join(dirname(journalFile(dataFolder, runId)), DISMISSED_MARK));
 }
 
-/** The ids of all runs on disk, newest first. An id begins with the time of the start. */
-export async function listRunIds(dataFolder: string): Promise<string[]> {
+/** The ids of all runs on disk and of `others`, newest first. An id begins with the time of the start. */
+export async function listRunIds(dataFolder: string, others: Iterable<string> = []): Promise<string[]> {
   const names = await readdir(runsFolder(dataFolder)).catch(ifMissing([]));
-  return names.sort().reverse();
+  return [...new Set([...names, ...others])].sort().reverse();
 }
 
 export type AuditDetails = Partial<Pick<AuditEvent, 'who' | 'why' | 'approvedBy' | 'about' | AuditSide | 'ar'>>;

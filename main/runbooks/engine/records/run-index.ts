@@ -6,6 +6,7 @@ import { isRunFinished, type RunSummary } from '../../../../shared/model/run.ts'
 import { RECENT_RUNS } from '../../../../shared/model/runs/history.ts';
 import { runbookIdOfRun } from '../../../../shared/runbook-id.ts';
 import { openCacheFile } from '../../../kit/files/code-cache.ts';
+import type { SharedRuns } from '../../../team/team-history.ts';
 import { changeStampOf, journalFile, listRunIds } from './journal.ts';
 import { loadRun } from './load-run.ts';
 import { runNeedsRecovery, type RunRecord } from './run-record.ts';
@@ -53,7 +54,7 @@ export function closedRunsToList(runs: readonly RunSummary[]): RunSummary[] {
     });
 }
 
-export function createRunIndex(dataFolder: string, cacheFolder: string | undefined): RunIndex {
+export function createRunIndex(dataFolder: string, cacheFolder: string | undefined, team?: SharedRuns): RunIndex {
   // Every command reads the first, which is a tenth of the size of the second.
   const listCache = openCacheFile<ClosedRuns>(cacheFolder, 'run-list', dataFolder);
   const historyCache = openCacheFile<ClosedRuns>(cacheFolder, 'run-history', dataFolder);
@@ -65,14 +66,15 @@ export function createRunIndex(dataFolder: string, cacheFolder: string | undefin
     const closed: ClosedRuns = { ids: [], stamps: [], summaries: [] };
     const open = new Map<string, RunSummary | undefined>();
     let [checked, hasNews] = [0, false];
-    for (const id of await listRunIds(dataFolder)) {
+    const shared = team?.names('run');
+    for (const id of await listRunIds(dataFolder, shared?.keys())) {
       let [stamp, run] = [stamps.get(id), summaries.get(id)];
       if (stamp === undefined || run !== undefined || checksAll) {
         if ((checked += 1) % JOURNALS_PER_TURN === 0) await nextTurn();
-        stamp = changeStampOf(journalFile(dataFolder, id));
+        stamp = changeStampOf(journalFile(dataFolder, id)) + (shared?.get(id) ?? 0);
       }
       if (stamp !== stamps.get(id)) {
-        const record = loadRun(dataFolder, id);
+        const record = loadRun(dataFolder, id, team);
         run = record?.state.run;
         if (record === null || !isRunClosed(record)) {
           open.set(id, run);

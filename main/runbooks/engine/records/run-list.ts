@@ -1,4 +1,4 @@
-// All runs this console knows: its own, those of earlier processes, and those of other consoles on this machine. It reads their
+// All runs this console knows: its own, those of earlier processes, and those of other consoles. It reads their
 // journals and never writes to them. Only open and recent runs stay in memory. A `RunView` is what screens watch of one run.
 
 import { discardAs } from '../../../../shared/errors/discard.ts';
@@ -40,6 +40,8 @@ export interface RunList {
   add(record: RunRecord): RunView;
   /** Removes a run whose journal was dismissed. */
   remove(runId: string): void;
+  /** Reads now what the team's history has brought. */
+  refresh(): Promise<void>;
 }
 
 const FOLLOW_EVERY_MS = 1500;
@@ -49,10 +51,10 @@ const KEPT_CLOSED_VIEWS = 50;
 
 /** Resolves once the runs are listed. `isOwn`: true while this process runs it, so that its journal tells nothing new. */
 export async function createRunList(
-  { dataFolder, cacheFolder, clock, lifetime, onRunEvent, isWatchedFromAfar }: RunbookEngineOptions,
+  { dataFolder, cacheFolder, clock, lifetime, onRunEvent, isWatchedFromAfar, team }: RunbookEngineOptions,
   isOwn: (runId: string) => boolean,
 ): Promise<RunList> {
-  const index = createRunIndex(dataFolder, cacheFolder);
+  const index = createRunIndex(dataFolder, cacheFolder, team);
   /** The one that was used last comes last. */
   const views = new Map<string, RunView>();
   const watched = new Set<string>();
@@ -61,6 +63,9 @@ export async function createRunList(
   let followed = new Map<string, number | undefined>();
   let recentIds: ReadonlySet<string> = new Set();
   let scannedStamp = 0;
+  /** The runs to which other machines have added since they were read. */
+  const arrived = new Set<string>();
+  let hasArrivals = false;
   /** The scorecard and the roadmap ask many times at once. */
   let searching: Promise<readonly RunSummary[]> | undefined;
 
@@ -107,7 +112,7 @@ export async function createRunList(
   function find(runId: string): RunView | undefined {
     const view = views.get(runId);
     if (view) return markUsed(runId, view);
-    const record = loadRun(dataFolder, runId);
+    const record = loadRun(dataFolder, runId, team);
     if (record === null) return undefined;
     return isRunClosed(record) ? keep(record) : add(record);
   }
@@ -119,21 +124,33 @@ export async function createRunList(
 
   /** Reads the journals of other consoles that may tell something new. */
   function readOpenRuns(isStart: boolean): void {
-    for (const runId of new Set([...followed.keys(), ...open().map(({ state }) => state.run.id)])) {
+    for (const runId of new Set([...followed.keys(), ...open().map(({ state }) => state.run.id), ...arrived])) {
       const view = views.get(runId);
       const before = view?.record();
-      if (isOwn(runId) || (before && isRunClosed(before))) continue;
+      if (isOwn(runId)) continue;
+      const hasArrived = arrived.delete(runId);
+      if (before ? isRunClosed(before) && !hasArrived : !followed.has(runId)) continue;
       const stamp = changeStampOf(journalFile(dataFolder, runId));
-      const hasDied = before && isRunActive(before.state.run.status) && !mayProcessBeAlive(before.owner);
+      // The journal tells neither of a process that has died, nor of another machine's progress.
+      const mayHaveChanged =
+        before &&
+        isRunActive(before.state.run.status) &&
+        (before.state.run.console || !mayProcessBeAlive(before.owner));
+      const mayBeBack =
+        before?.mayLackEntries && team!.signOfLife(before.state.run.console!.id, runId)?.isGone === false;
       if (before?.isDamaged && isJournalDismissed(dataFolder, runId)) remove(runId);
-      if (followed.get(runId) === stamp && !hasDied) continue;
-      const record = loadRun(dataFolder, runId);
+      if (followed.get(runId) === stamp && !mayHaveChanged && !mayBeBack && !hasArrived) continue;
+      const record = loadRun(dataFolder, runId, team);
       followed.set(runId, stamp);
       if (record === null) continue;
       const { status } = record.state.run;
       // This process may know of an end that a full disk kept from the journal.
       const isBehind =
-        before && isRunFinished(before.state.run.status) && isRunActive(status) && record.owner.pid === process.pid;
+        before &&
+        isRunFinished(before.state.run.status) &&
+        isRunActive(status) &&
+        record.owner.pid === process.pid &&
+        !record.state.run.console;
       if (!view) add(record, !isStart || status === 'interrupted');
       else if (!isBehind) view.change(() => record);
     }
@@ -145,10 +162,25 @@ export async function createRunList(
     scannedStamp = stamp;
     followed = new Map(openIds.map((id) => [id, followed.get(id)]));
     runs.update((state) => {
-      const all = Object.values({ ...Object.fromEntries(listed.map((run) => [run.id, run])), ...state.runs });
+      const shown = Object.values(state.runs).filter(({ id }) => views.has(id));
+      const all = Object.values({
+        ...state.runs,
+        ...Object.fromEntries([...listed, ...shown].map((run) => [run.id, run])),
+      });
       recentIds = new Set(closedRunsToList(all.filter(({ status }) => isRunFinished(status))).map(({ id }) => id));
       return tableOf(all.filter(({ id }) => recentIds.has(id) || views.has(id)));
     });
+  }
+
+  let refreshed = Promise.resolve();
+  function refresh(): Promise<void> {
+    const read = async (): Promise<void> => {
+      const isNews = hasArrivals;
+      hasArrivals = false;
+      if (isNews) await scan(false);
+      readOpenRuns(false);
+    };
+    return (refreshed = refreshed.then(read, read));
   }
 
   async function follow(until: AbortSignal): Promise<void> {
@@ -160,7 +192,7 @@ export async function createRunList(
       // A second change within one tick of the disk's clock may leave the same stamp.
       if (checksAll || isChanged || wasChanged) await scan(checksAll);
       wasChanged = isChanged;
-      readOpenRuns(false);
+      await refresh();
     };
     for (;;) {
       await clock.sleep(FOLLOW_EVERY_MS, until).catch(discardAs('wait-ended')); // the console closes
@@ -169,11 +201,17 @@ export async function createRunList(
     }
   }
 
+  const stopListening = team?.onChange((kind, runIds) => {
+    if (kind !== 'run') return;
+    for (const runId of runIds) arrived.add(runId);
+    hasArrivals = true;
+  });
   await scan(false);
   readOpenRuns(true);
   const closing = new AbortController();
   const following = follow(closing.signal);
   lifetime.add(async () => {
+    stopListening?.();
     closing.abort();
     await following;
   });
@@ -197,6 +235,7 @@ export async function createRunList(
         .slice(0, limit),
     add,
     remove,
+    refresh,
   };
 }
 

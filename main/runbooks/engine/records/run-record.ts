@@ -7,17 +7,19 @@ import type { AuditChainHead } from '../../../../shared/model/audit.ts';
 import {
   isRunActive,
   isRunFinished,
+  type Plan,
   type RunNote,
   type RunState,
   type RunStatus,
   type RunStep,
   type RunSummary,
 } from '../../../../shared/model/run.ts';
+import type { TeamConsole } from '../../../../shared/model/team.ts';
 import { text, type Text, type Wording } from '../../../../shared/text.ts';
 import { wasLegacyUserRunbook, withVerdicts } from './earlier-releases.ts';
 import type { LeaseView } from '../../lease/lease.ts';
 import type { ProcessIdentity } from '../../../kit/process/process-identity.ts';
-import type { JournalEntry, StepCompletionVerdict } from './journal.ts';
+import type { JournalEntry, JournalPosition, StepCompletionVerdict } from './journal.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { shownRunStatus } from '../../../../shared/model/runs/shown-run.ts';
 
@@ -50,6 +52,17 @@ export interface RunRecord {
   readonly leases: readonly Pick<LeaseView, 'area' | 'scope' | 'fence'>[];
   /** What an operator should know about how the leases were taken. */
   readonly remarks: readonly (string | Wording)[];
+  /** See `JournalPosition`. */
+  readonly turn: number;
+  readonly approval: string | undefined;
+  /** The other consoles that have worked on the run. */
+  readonly takenFrom: readonly TeamConsole[];
+  /** The plan as the other console made it, which names the connection by that console's id. */
+  readonly startedElsewhere?: Plan;
+  /** True if no steps may be built from the run: a console is not trusted, or the history lacks part of its data. */
+  readonly isOnlyShown?: true;
+  /** True if its console has gone without a last entry. More may have happened than the history has. */
+  readonly mayLackEntries?: true;
 }
 
 /** Who decided what, for the report. */
@@ -143,6 +156,9 @@ export function initialRunRecord(entry: Extract<JournalEntry, { readonly type: '
     auditHead: entry.auditHead,
     leases: [],
     remarks: [],
+    turn: 0,
+    approval: entry.approval,
+    takenFrom: [],
   };
   const approved =
     approvedBy === null
@@ -157,7 +173,20 @@ export function initialRunRecord(entry: Extract<JournalEntry, { readonly type: '
   return withDecision(approved, entry, { by: operator, what: 'started', words });
 }
 
-export function applyJournalEntry(record: RunRecord, entry: JournalEntry): RunRecord {
+export const nextTurn = ({ turn }: RunRecord): JournalPosition => [turn + 1, 0];
+export const nextRemark = ({ turn, state }: RunRecord): JournalPosition => [turn, Object.keys(state.notes).length + 1];
+
+export const untrustedConsoleOf = ({ takenFrom }: RunRecord): TeamConsole | undefined =>
+  takenFrom.find(({ isTrusted }) => !isTrusted);
+
+/** Whoever writes the first entry of a turn has the run. */
+function inTurn({ mayLackEntries: _lacks, ...record }: RunRecord, turn: number): RunRecord {
+  const { console: _console, ...run } = record.state.run;
+  return { ...record, turn, state: { ...record.state, run } };
+}
+
+export function applyJournalEntry(before: RunRecord, entry: JournalEntry): RunRecord {
+  const record = entry.position?.[1] === 0 ? inTurn(before, entry.position[0]) : before;
   const { state } = record;
   const { atMs } = entry;
   const nowRunning = { status: 'running', startedMs: atMs, endedMs: null } as const;

@@ -9,17 +9,24 @@ import { joinWordings, text, type Text, type Wording } from '../../../../shared/
 import { appError, errorPart, errorWording } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../servers/mongo/errors.ts';
 import { stepsOfRun } from '../planning.ts';
-import type { StepCompletionVerdict } from '../records/journal.ts';
+import type { JournalEntry, StepCompletionVerdict } from '../records/journal.ts';
 import { loadRun } from '../records/load-run.ts';
 import { canonicalJson } from '../records/plan-hash.ts';
 import { createRunView, type RunList, type RunView } from '../records/run-list.ts';
-import { runNeedsRecovery, withStepVerdicts, type RunRecord } from '../records/run-record.ts';
+import {
+  applyJournalEntry,
+  runNeedsRecovery,
+  untrustedConsoleOf,
+  withStepVerdicts,
+  type RunRecord,
+} from '../records/run-record.ts';
 import type { ActStep, RunbookContext, RunbookLibrary, Step } from '../runbook.ts';
 import { findChangesSince, type InterruptedRun } from './changes-since.ts';
 import { claimOf } from './claim.ts';
 import type { RunbookEngineParts } from '../start-run.ts';
 import { createStepContext, journalOfRun, NEVER_ABORTED_SIGNAL, rejectJournalWrite } from '../step-context.ts';
 import { completionOfBegunAct, pollStepCompletion } from '../steps.ts';
+import { actsBeyondJournal, approvalObstacle } from '../team/take-over.ts';
 import { runbookTargetAreas } from '../target-locks.ts';
 
 export function requireRecoverable(record: RunRecord): void {
@@ -28,9 +35,16 @@ export function requireRecoverable(record: RunRecord): void {
   throw appError('conflict', 'runbook.run-not-interrupted', { id, status }, { retryable: false });
 }
 
+export interface FoundWays extends RunRecoveryOptions {
+  /** Of the acts that another console may have begun without getting that into the history. */
+  readonly intents: readonly JournalEntry[];
+}
+
 /** What the journal and the servers tell about the run. */
 interface Findings {
   readonly record: RunRecord;
+  /** Why this console's rules forbid going on with another console's run. */
+  readonly refusal: Text | null;
   /** Null if this version cannot make the run's steps: another version began it, or the runbook is gone or has other steps now. */
   readonly steps: readonly Step[] | null;
   /** What the servers say of the acts that began. */
@@ -43,16 +57,21 @@ interface Findings {
 
 /** `context` is an error if there is none. The journal is read again, because what the servers said before does not count. */
 export async function findWays(
-  { options: { dataFolder, library: source, clock }, list }: RunbookEngineParts,
+  parts: RunbookEngineParts,
   view: RunView,
   context: RunbookContext | AppError,
-): Promise<RunRecoveryOptions> {
-  const library = await source.load();
+): Promise<FoundWays> {
+  const { options, list } = parts;
+  const { dataFolder, clock, team } = options;
+  const library = await options.library.load();
   const runId = view.record().state.run.id;
-  const record = loadRun(dataFolder, runId) ?? view.record();
+  let record = loadRun(dataFolder, runId, team) ?? view.record();
   requireRecoverable(record);
-  const steps = knownSteps(library, record);
   const runbook = library.find(runbookIdOfRun(record.state.run));
+  const isReadable = runbook && !record.isOnlyShown && !(context instanceof AppError);
+  const refusal = isReadable ? await approvalObstacle(parts, record, runbook, context.profile) : null;
+  const steps = refusal ? null : knownSteps(library, record);
+  const intents: JournalEntry[] = [];
   const verdicts = new Map<string, StepCompletionVerdict>();
   let trouble =
     context instanceof AppError
@@ -61,6 +80,12 @@ export async function findWays(
   let changes: readonly Wording[] = [];
   if (runbook && steps && !(context instanceof AppError)) {
     const seen = await observeActs(steps, record, context);
+    for (const step of actsBeyondJournal(record, steps)) {
+      if ([...seen.values()].some((verdict) => verdict !== 'done')) break;
+      intents.push({ type: 'intent', step: step.id, atMs: clock.now() });
+      record = applyJournalEntry(record, intents.at(-1)!);
+      seen.set(step, (await observeActs([step], record, context)).get(step)!);
+    }
     for (const [step, verdict] of seen) verdicts.set(step.id, completionOfBegunAct(record, step, verdict));
     const effective = [...seen].flatMap(([{ id }, verdict]) => (verdict === 'done' ? id : []));
     const journal = journalOfRun({ view: createRunView(record), write: rejectJournalWrite });
@@ -73,7 +98,7 @@ export async function findWays(
     }
   }
   if (view.record().state.run.status === 'interrupted') view.change(() => withStepVerdicts(record, verdicts));
-  const findings = { record, steps, verdicts, changes, unread: trouble && errorWording(trouble) };
+  const findings = { record, refusal, steps, verdicts, changes, unread: trouble && errorWording(trouble) };
   const { run, plan } = record.state;
   const newPlan = {
     runbookId: run.ownRunbook ? runbookIdOfRun(run) : run.runbookId,
@@ -82,11 +107,13 @@ export async function findWays(
   };
   const ways = [resumeWay(findings), undoWay(findings), stopWay(findings)];
   return {
+    intents,
     runId,
     readAtMs: clock.now(),
     serversRead: trouble === null,
     ...(record.isDamaged && { isDamaged: true }),
-    ...(changes.length > 0 && run.status === 'interrupted' && { newPlan }),
+    ...(record.takenFrom.length > 0 && { takenFrom: record.takenFrom }),
+    ...((changes.length > 0 || refusal) && run.status === 'interrupted' && { newPlan }),
     ways: ways.map((way) => ({ ...way, hash: hashOf(record, way) })),
   };
 }
@@ -109,7 +136,9 @@ async function laterRunsOf(
 function knownSteps(library: RunbookLibrary, record: RunRecord): readonly Step[] | null {
   const runbook = library.find(runbookIdOfRun(record.state.run));
   try {
-    return runbook === undefined || record.isDamaged || record.isOfOtherRelease ? null : stepsOfRun(runbook, record);
+    return runbook === undefined || record.isDamaged || record.isOfOtherRelease || record.isOnlyShown
+      ? null
+      : stepsOfRun(runbook, record);
   } catch (error) {
     discard('unknown', error);
     return null; // a runbook that the run calls has changed or is gone
@@ -140,7 +169,7 @@ async function observeActs(
   steps: readonly Step[],
   record: RunRecord,
   context: RunbookContext,
-): Promise<ReadonlyMap<ActStep, StepCompletionVerdict>> {
+): Promise<Map<ActStep, StepCompletionVerdict>> {
   const view = createRunView(record); // nobody watches it: what the steps show while they look is dropped
   const looking = { opened: { context }, view, write: rejectJournalWrite, untilContinued: async () => {} };
   const verdicts = new Map<ActStep, StepCompletionVerdict>();
@@ -224,12 +253,21 @@ function stateOf({ record, verdicts }: Findings, stepId: string): StepCompletion
   return status === 'done' || status === 'skipped' ? 'done' : 'open';
 }
 
-function unknownStepsObstacle({ record, steps }: Findings): Text | null {
-  return steps === null ? whyStepsAreUnknown(record) : null;
+function unknownStepsObstacle({ record, steps, refusal }: Findings): Text | null {
+  return refusal ?? (steps === null ? whyStepsAreUnknown(record) : null);
 }
 
-export function whyStepsAreUnknown({ isDamaged, isOfOtherRelease, state }: RunRecord): Text {
+export function whyStepsAreUnknown(record: RunRecord): Text {
+  const { isDamaged, isOfOtherRelease, isOnlyShown, state } = record;
+  const stranger = untrustedConsoleOf(record);
   if (isDamaged) return text('engine.way.damaged');
+  if (stranger && !isOfOtherRelease)
+    return text('engine.way.untrusted', {
+      consoleId: stranger.id,
+      operator: stranger.operator,
+      machine: stranger.machine,
+    });
+  if (isOnlyShown && !isOfOtherRelease) return text('engine.way.withheld', { runbook: state.run.runbookId });
   return text(isOfOtherRelease ? 'engine.way.other-release' : 'engine.way.no-runbook', {
     runbook: state.run.runbookId,
   });

@@ -20,7 +20,9 @@ async function keptIds(context: RunbookContext): Promise<readonly string[]> {
 export async function readExpiredLeftovers(context: RunbookContext): Promise<readonly string[]> {
   const earlier = (await context.journals?.since('staging.refresh', 0)) ?? [];
   const expired = earlier.flatMap(({ run, outputs }) =>
-    (run.endedMs ?? Infinity) < machineNowMs(context.clock) - UNDO_KEPT_MS ? (outputs['restored'] ?? []) : [],
+    run.console?.isTrusted !== false && (run.endedMs ?? Infinity) < machineNowMs(context.clock) - UNDO_KEPT_MS
+      ? (outputs['restored'] ?? [])
+      : [],
   );
   return expired.length === 0 ? [] : (await keptIds(context)).filter((id) => expired.includes(id));
 }

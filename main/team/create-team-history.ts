@@ -1,0 +1,205 @@
+// Opens the history that consoles share. A command that neither writes nor asks for it touches no store, and loads none of the code for one.
+
+import { existsSync } from 'node:fs';
+import { isAbsolute, join } from 'node:path';
+import type { Clock } from '../../shared/clock.ts';
+import { discardAs } from '../../shared/errors/discard.ts';
+import type { Lifetime } from '../../shared/lifetime.ts';
+import type { BackupStoreConfig } from '../../shared/model/profile.ts';
+import { TEAM_TABLES, type TeamState } from '../../shared/model/team.ts';
+import type { Fleet } from '../fleet/fleet.ts';
+import { appError } from '../kit/app-error.ts';
+import type { AuditLog } from '../kit/audit/audit-log.ts';
+import type { Host } from '../kit/host.ts';
+import { createLiveState } from '../kit/live.ts';
+import type { ConnectionSync } from './connection-sync.ts';
+import { LocalCopy } from './local-copy.ts';
+import { followedConsoles, logNames, readSharedLogs, readSignOfLife } from './shared-logs.ts';
+import type { LogKind, RunWatcher, SharedRuns, TeamHistory } from './team-history.ts';
+
+export interface TeamHistoryOptions {
+  readonly host: Host;
+  readonly fleet: Fleet;
+  readonly audit: Pick<AuditLog, 'onAppend'>;
+  readonly clock: Clock;
+  readonly lifetime: Lifetime;
+  isOfLab(profileId: string): boolean;
+  operator(): string;
+  report(error: unknown): void;
+}
+
+const TICK_MS = 1000;
+
+export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & SharedRuns {
+  const { host, fleet, audit, clock, lifetime, isOfLab, operator, report } = options;
+  const path = join(host.paths.data, 'team', 'team.db');
+  const state = createLiveState<TeamState>({ connections: {} }, TEAM_TABLES);
+  const listeners = new Set<(kind: LogKind, names: readonly string[]) => void>();
+  const syncs = new Map<string, Promise<ConnectionSync>>();
+  /** A command reads the stores again only for the connections that it has asked about, as while it follows a run. */
+  const asked = new Set<string>();
+  const closing = new AbortController();
+  let copy: LocalCopy | undefined;
+  let runs: RunWatcher | undefined;
+  let [announcedId, hasFailed, isTicking, isClosed] = [0, false, false, false];
+
+  function openCopy(): LocalCopy {
+    if (copy !== undefined) return copy;
+    copy = LocalCopy.open(path);
+    announcedId = copy.get<{ id: number | null }>('SELECT max(id) AS id FROM pieces')!.id ?? 0;
+    return copy;
+  }
+
+  /** A copy that cannot be read must not keep this machine from its own runs. */
+  function read<Value>(instead: Value, from: (opened: LocalCopy) => Value): Value {
+    try {
+      return isClosed || (copy === undefined && !existsSync(path)) ? instead : from(openCopy());
+    } catch (error) {
+      if (!hasFailed) report(error);
+      hasFailed = true;
+      return instead;
+    }
+  }
+
+  /** A relative folder lies in this machine's data folder. */
+  function storesOf(profileId: string): readonly BackupStoreConfig[] {
+    const stores = isOfLab(profileId) ? [] : (fleet.profiles.get().state.profiles[profileId]?.profile.stores ?? []);
+    return stores.filter((store) => store.kind !== 'local' || isAbsolute(store.folder));
+  }
+  const isShared = (profileId: string): boolean => storesOf(profileId).length > 0;
+
+  function tell(kind: LogKind, names: readonly string[]): void {
+    for (const listener of listeners) listener(kind, names);
+  }
+
+  /** Other processes of this machine fill the copy too. */
+  function announce(): void {
+    const SQL = 'SELECT kind, name, max(id) AS id FROM pieces WHERE id > ? GROUP BY +kind, +name';
+    const news = read([], (opened) => opened.all<{ kind: LogKind; name: string; id: number }>(SQL, announcedId));
+    for (const { id } of news) announcedId = Math.max(announcedId, id);
+    for (const [kind, logs] of Map.groupBy(news, (log) => log.kind))
+      tell(
+        kind,
+        logs.map(({ name }) => name),
+      );
+  }
+
+  function show({ current }: ConnectionSync): void {
+    const view = current && read(undefined, () => current.view());
+    if (view) state.update(({ connections }) => ({ connections: { ...connections, [view.profileId]: view } }));
+    announce();
+  }
+
+  function syncOf(profileId: string): Promise<ConnectionSync> {
+    if (!syncs.has(profileId)) {
+      const made = import('./connection-sync.ts').then(({ ConnectionSync }) => {
+        const sync: ConnectionSync = new ConnectionSync({
+          ...{ copy: openCopy(), profileId, fleet, clock, operator, dataFolder: host.paths.data },
+          report: (error) => isClosed || report(error),
+          stores: () => storesOf(profileId),
+          runs: () => runs,
+          onExchanged: () => show(sync),
+        });
+        return sync;
+      });
+      made.catch(discardAs('reported', () => syncs.delete(profileId)));
+      syncs.set(profileId, made);
+    }
+    if (!isTicking) void keepTicking();
+    return syncs.get(profileId)!;
+  }
+
+  /** Returns undefined if the copy cannot be opened, so that the caller's own work goes on. */
+  async function whenShared<Result>(profileId: string, work: (sync: ConnectionSync) => Promise<Result>) {
+    if (!isShared(profileId) || isClosed) return undefined;
+    return syncOf(profileId)
+      .then(work)
+      .catch((error: unknown): undefined => {
+        if (!hasFailed && !isClosed) report(error);
+        hasFailed = true;
+      });
+  }
+
+  async function keepTicking(): Promise<void> {
+    isTicking = true;
+    const staysOpen = host.face !== 'command-line';
+    for (;;) {
+      await clock.sleep(TICK_MS, closing.signal).catch(discardAs('wait-ended'));
+      if (closing.signal.aborted) return;
+      const connected = staysOpen ? Object.keys(fleet.profiles.get().state.profiles).filter(fleet.sessionOf) : [];
+      for (const id of new Set([...connected, ...syncs.keys()]))
+        await whenShared(id, (sync) => sync.tick(connected.includes(id) || (!staysOpen && asked.has(id))));
+      announce();
+    }
+  }
+
+  const stopListening = audit.onAppend(({ target }) => {
+    if (isShared(target) && fleet.sessionOf(target)) void whenShared(target, async () => undefined);
+  });
+  if (host.face !== 'command-line') void keepTicking();
+  lifetime.add(async () => {
+    stopListening();
+    closing.abort();
+    await Promise.all([...syncs.keys()].map((id) => whenShared(id, async (sync) => (await sync.exchange()).flush())));
+    isClosed = true;
+    copy?.close();
+  });
+
+  return {
+    state,
+    isShared,
+    names: (kind) => read<ReadonlyMap<string, number>>(new Map(), (opened) => logNames(opened, kind)),
+    logs: (kind, name) => read([], (opened) => readSharedLogs(opened, kind, name)),
+    onChange(listener) {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
+    async post(kind, profileId, name, line) {
+      await whenShared(profileId, async () => {
+        const LAST = 'SELECT line FROM posted WHERE profile = ? AND kind = ? AND name = ? ORDER BY rowid DESC LIMIT 1';
+        if (openCopy().get<{ line: string }>(LAST, profileId, kind, name)?.line === line) return;
+        openCopy().run('INSERT INTO posted VALUES (?, ?, ?, ?, 1)', profileId, kind, name, line);
+      });
+    },
+    async sync(profileId) {
+      if (!isShared(profileId)) return null;
+      asked.add(profileId);
+      const sync = await syncOf(profileId);
+      await sync.sync();
+      show(sync);
+      return sync.current!.view();
+    },
+    async verify() {
+      const { verifyChains } = await import('./verify-chains.ts');
+      const opened = [...syncs].filter(([profileId]) => isShared(profileId));
+      const verdicts = await Promise.all(
+        opened.map(async ([, sync]) => {
+          await (await sync).sync();
+          return verifyChains(await (await sync).exchange());
+        }),
+      );
+      return { chains: verdicts.flatMap(({ chains }) => chains), faults: verdicts.flatMap(({ faults }) => faults) };
+    },
+    async setTrusted(consoleId, isTrusted) {
+      if (openCopy().run('UPDATE consoles SET trust = ? WHERE id = ?', Number(isTrusted), consoleId) === 0)
+        throw appError('not_found', 'team.no-console', { consoleId });
+      const SQL = 'SELECT DISTINCT kind, name FROM pieces WHERE console = ?';
+      for (const [kind, logs] of Map.groupBy(
+        openCopy().all<{ kind: LogKind; name: string }>(SQL, consoleId),
+        (log) => log.kind,
+      ))
+        tell(
+          kind,
+          logs.map(({ name }) => name),
+        );
+      for (const sync of syncs.values()) show(await sync);
+      await runs?.refresh();
+    },
+    watchRuns: (watcher) => void (runs = watcher),
+    hasOtherConsoles: (profileId) =>
+      isShared(profileId) && read(false, (opened) => followedConsoles(opened, profileId).length > 0),
+    signOfLife: (consoleId, runId) => read(undefined, (opened) => readSignOfLife(opened, consoleId, runId)),
+    noteGrowth: (profileId, runId) => void whenShared(profileId, async ({ current }) => current?.noteGrowth(runId)),
+    sendAhead: (profileId) => whenShared(profileId, (sync) => sync.sendAhead()),
+  };
+}

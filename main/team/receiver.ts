@@ -1,0 +1,187 @@
+// Copies the batches of the deployment's other consoles from a store into this machine's copy. A batch that cannot be read is named and
+// skipped, and the next process tries it again.
+
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Clock } from '../../shared/clock.ts';
+import { AppError, type ErrorData } from '../../shared/errors.ts';
+import type { BackupKeys } from '../backup/history.ts';
+import { appError, errorWordingWithHint } from '../kit/app-error.ts';
+import { mapConcurrently } from '../kit/at-once.ts';
+import { contentOf, keyIdOfChain, type Batch, type BatchContent, type ParsedBatch } from './batch.ts';
+import type { ChainFile } from './chain-files.ts';
+import { unreadableBatchError, type HistoryStore } from './history-store.ts';
+import type { LocalCopy } from './local-copy.ts';
+import type { Place } from './place.ts';
+
+export interface ReceiverOptions {
+  readonly copy: LocalCopy;
+  readonly profileId: string;
+  readonly clock: Clock;
+  readonly keys: BackupKeys;
+  isOurs(place: Place): Promise<boolean>;
+}
+
+const READS_AT_ONCE = 6;
+const BATCHES_PER_TURN = 100;
+/** A console of another deployment is looked at again after this long, and then ever more rarely. */
+const FIRST_RECHECK_MS = 5000;
+
+export class Receiver {
+  /** By the file's path. */
+  readonly skipped = new Map<string, ErrorData>();
+  readonly #options: ReceiverOptions;
+  /** The paths of the files that hold nothing new. */
+  readonly #done = new Set<string>();
+  readonly #strangers = new Map<string, { readonly sinceMs: number; readonly atMs: number; readonly file: string }>();
+
+  constructor(options: ReceiverOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves with false if a file has gone since the listing. */
+  async receive(store: HistoryStore): Promise<boolean> {
+    const { copy } = this.#options;
+    const files: ChainFile[] = [];
+    for (const [consoleId, chain] of store.chains()) {
+      const isOwn = copy.get('SELECT 1 FROM own WHERE consoleId = ?', consoleId) !== undefined;
+      if (!isOwn && (await this.#isOfTeam(store, consoleId, chain))) files.push(...chain);
+    }
+    const wanted = files.filter((file) => !this.#done.has(store.pathOf(file)) && this.#hasNews(store, file));
+    // A network mount that hangs blocks one of Node's four threads for each read, and the journals of runs need them too.
+    const found = await mapConcurrently(wanted, store.isRemote ? READS_AT_ONCE : 1, async (file) => {
+      const batches = await this.#read(store, file);
+      if (batches) await this.#take(store.pathOf(file), file, batches);
+      return batches !== null;
+    });
+    return found.every(Boolean);
+  }
+
+  #hasNews(store: HistoryStore, file: ChainFile): boolean {
+    const { count } = this.#options.copy.get<{ count: number }>(
+      'SELECT count(*) AS count FROM batches WHERE console = ? AND number BETWEEN ? AND ?',
+      file.consoleId,
+      file.first,
+      file.last,
+    )!;
+    if (count <= file.last - file.first) return true;
+    this.#done.add(store.pathOf(file));
+    return false;
+  }
+
+  /** The newest batch that can be read says where its console is connected. */
+  async #isOfTeam(store: HistoryStore, consoleId: string, chain: readonly ChainFile[]): Promise<boolean> {
+    const { copy, profileId, clock, isOurs } = this.#options;
+    const known = copy.get<{ profile: string }>('SELECT profile FROM consoles WHERE id = ? AND isFollowed', consoleId);
+    if (known) return known.profile === profileId;
+    const [nowMs, newest, before] = [clock.now(), chain.at(-1)!.name, this.#strangers.get(consoleId)];
+    const restMs = before ? Math.max(FIRST_RECHECK_MS, before.atMs - before.sinceMs) : 0;
+    if (before && (before.file === newest || Math.abs(nowMs - before.atMs) < restMs)) return false;
+    for (const file of chain.toReversed()) {
+      const batches = await this.#read(store, file);
+      if (batches === null) return false;
+      const batch = batches.findLast((each) => typeof each === 'object');
+      if (batch === undefined) await this.#take(store.pathOf(file), file, batches);
+      else if (await isOurs(batch.place)) return true;
+      else break;
+    }
+    this.#strangers.set(consoleId, { sinceMs: before?.sinceMs ?? nowMs, atMs: nowMs, file: newest });
+    return false;
+  }
+
+  /** A link, an oversized file, or one of a user whose files this one may not read, must not hide the others. */
+  async #read(store: HistoryStore, file: ChainFile): Promise<readonly ParsedBatch[] | null> {
+    return store.read(file).catch((error: unknown) => {
+      if (!(error instanceof AppError) || !['damaged', 'limited', 'denied'].includes(error.code)) throw error;
+      this.skipped.set(store.pathOf(file), error.toData());
+      return [];
+    });
+  }
+
+  async #take(path: string, { consoleId, first }: ChainFile, batches: readonly ParsedBatch[]): Promise<void> {
+    const { copy } = this.#options;
+    const keys = new Map<string, Uint8Array | ErrorData>();
+    for (const batch of batches)
+      if (typeof batch === 'object' && batch.key && !keys.has(batch.key.key))
+        keys.set(batch.key.key, await this.#keyOf(batch, path));
+    const takeOne = (batch: ParsedBatch, number: number): ErrorData | undefined => {
+      if (copy.get('SELECT 1 FROM batches WHERE console = ? AND number = ?', consoleId, number)) return undefined;
+      if (typeof batch === 'string') return unreadableBatchError(batch, path, number);
+      const key = batch.key && keys.get(batch.key.key)!;
+      if (key !== null && !(key instanceof Uint8Array)) return key;
+      const content = contentOf(batch, key);
+      if (content === null) return unreadableBatchError('damaged', path, number);
+      this.#insert(batch, content);
+      return undefined;
+    };
+    for (let from = 0; from < batches.length; from += BATCHES_PER_TURN) {
+      const some = batches.slice(from, from + BATCHES_PER_TURN);
+      const errors = copy.transaction(() => some.flatMap((batch, index) => takeOne(batch, first + from + index) ?? []));
+      if (errors[0] && !this.skipped.has(path)) this.skipped.set(path, errors[0]);
+      await nextTurn();
+    }
+    this.#done.add(path);
+  }
+
+  async #keyOf({ consoleId, key: wrapped }: Batch, file: string): Promise<Uint8Array | ErrorData> {
+    const { copy, keys } = this.#options;
+    // The name has the console, because a forger could copy the wrapped key of a genuine one.
+    const name = `${consoleId} ${JSON.stringify(wrapped)}`;
+    const kept = copy.get<{ key: Uint8Array }>('SELECT key FROM keys WHERE wrapped = ?', name);
+    if (kept) return kept.key;
+    try {
+      const key = await keys.open(keyIdOfChain(consoleId), wrapped!);
+      copy.run('INSERT OR IGNORE INTO keys VALUES (?, ?)', name, key);
+      return key;
+    } catch (error) {
+      if (!(error instanceof AppError)) throw error;
+      return appError('denied', 'team.encrypted-file', { file, reason: errorWordingWithHint(error) }).toData();
+    }
+  }
+
+  #insert(
+    { consoleId, number, hash, writtenMs, key }: Batch,
+    { operator, machine, beats, pieces }: BatchContent,
+  ): void {
+    const { copy, profileId, clock, keys } = this.#options;
+    const knowsKey = Number(key !== null && keys.isCurrent(key));
+    copy.run('INSERT INTO batches VALUES (?, ?, ?, 0)', consoleId, number, hash);
+    copy.run(
+      `INSERT INTO consoles VALUES (?, ?, '', '', ?, 0, 0, ?, NULL, 1)
+       ON CONFLICT DO UPDATE SET isFollowed = 1, profile = excluded.profile, knowsKey = max(knowsKey, excluded.knowsKey)`,
+      consoleId,
+      profileId,
+      clock.now(),
+      knowsKey,
+    );
+    copy.run(
+      'UPDATE consoles SET operator = ?, machine = ?, writtenMs = ?, number = ? WHERE id = ? AND number < ?',
+      operator,
+      machine,
+      writtenMs,
+      number,
+      consoleId,
+      number,
+    );
+    for (const { kind, name, start, lines } of pieces)
+      copy.run(
+        'INSERT INTO pieces VALUES (NULL, ?, ?, ?, ?, ?, ?)',
+        kind,
+        name,
+        consoleId,
+        number,
+        start,
+        JSON.stringify(lines),
+      );
+    for (const { runId, progress } of beats)
+      copy.run(
+        `INSERT INTO beats VALUES (?, ?, ?, ?, ?, ?, 0) ON CONFLICT DO UPDATE SET number = excluded.number, heardMs = excluded.heardMs,
+         writtenMs = excluded.writtenMs, progress = excluded.progress, isGone = 0 WHERE excluded.number > number`,
+        consoleId,
+        runId,
+        number,
+        clock.now(),
+        writtenMs,
+        JSON.stringify(progress),
+      );
+  }
+}

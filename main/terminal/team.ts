@@ -1,0 +1,94 @@
+// Brings the team's history up to date before a command reads it, and says what it lacks.
+
+import type { ProfileRow } from '../../shared/contract/fleet.ts';
+import { AppError, isCancelled } from '../../shared/errors.ts';
+import { discardAs } from '../../shared/errors/discard.ts';
+import { isRunActive } from '../../shared/model/run.ts';
+import type { ConnectionHistory } from '../../shared/model/team.ts';
+import { errorWording } from '../kit/app-error.ts';
+import { systemClock } from '../kit/system-clock.ts';
+import { withTimeout } from '../kit/within-time.ts';
+import { connectProfile, findProfile } from './choose-profile.ts';
+import { profileSecretsFromEnv, readPasswordFile } from './passwords.ts';
+import { awaitStreamState, type AppSession } from './session.ts';
+import { terminalWords } from './words.ts';
+import ar from './ar.json' with { type: 'json' };
+import en from './en.json' with { type: 'json' };
+
+const t = terminalWords(en, ar);
+
+const MAX_NAMED_FILES = 3;
+const BRIEF_MS = 1500;
+
+/** Covers the connection of `--profile`, or else all. It asks for no password, and a store that fails is only named. */
+export async function catchUpWithTeam(session: AppSession): Promise<readonly ConnectionHistory[]> {
+  const { profiles } = await awaitStreamState(session, 'profiles.watch', {});
+  const rows = session.options.profile === undefined ? Object.values(profiles) : [await findProfile(session)];
+  const shared = rows.filter(({ profile, fromLab }) => !fromLab && profile.stores.length > 0);
+  const histories = await Promise.all(shared.map((row) => catchUp(session, row, rows.length === 1)));
+  return histories.filter((history) => history !== null);
+}
+
+const catchingUp = new WeakMap<AppSession['app'], Promise<unknown>>();
+
+/** For a plan, which a slow store must not hold up. The exchange goes on beside the run. */
+export async function catchUpBriefly(session: AppSession, profileId: string): Promise<void> {
+  if (session.requireReachable) return; // a worker keeps its own history
+  const done = catchUpWithTeam({ ...session, options: { ...session.options, profile: profileId } }).catch(
+    discardAs('optional'),
+  );
+  catchingUp.set(session.app, done);
+  await withTimeout(done, { clock: systemClock, timeoutMs: BRIEF_MS }).catch(discardAs('wait-ended'));
+}
+
+/** Resolves when `catchUpBriefly` has said whether the history is behind. */
+export const untilCaughtUp = ({ app }: AppSession): Promise<unknown> | undefined => catchingUp.get(app);
+
+async function catchUp(session: AppSession, row: ProfileRow, isOnly: boolean): Promise<ConnectionHistory | null> {
+  const { app, options, printer, signal } = session;
+  const profileId = row.profile.id;
+  const sync = () => app.call('team.sync', { profileId }, { signal });
+  // A password file has the passwords of one connection, and must not go to another's servers.
+  const passwordFile = isOnly ? options.passwordFile : undefined;
+  try {
+    const isIdle = row.connection === 'idle';
+    const secrets = {
+      ...profileSecretsFromEnv(profileId),
+      ...(passwordFile && (await readPasswordFile(passwordFile))),
+    };
+    if (isIdle) await app.call('profiles.unlockStores', { profileId, secrets }, { signal });
+    let history = await sync();
+    // Only the servers tell whose history it is, and whether another console's run still holds its lease.
+    if (history && isIdle && (await needsServers(session, row, history))) {
+      const own = { ...session, options: { profile: profileId, ...(passwordFile && { passwordFile }) } };
+      if (await connectProfile(own, { mayPrompt: false }).catch(unlessRefused)) history = await sync();
+    }
+    if (history) noteWhatIsLacking(session, history);
+    return history;
+  } catch (error) {
+    unlessRefused(error);
+    printer.note(t('team.unread', { profileId, reason: errorWording(error as AppError) }));
+    return null;
+  }
+}
+
+async function needsServers(session: AppSession, row: ProfileRow, { consoles, profileId }: ConnectionHistory) {
+  const { runs } = await awaitStreamState(session, 'runs.watch', {});
+  const isBusy = Object.values(runs).some(
+    (run) => run.profileId === profileId && run.console && isRunActive(run.status),
+  );
+  return isBusy || (consoles.length === 0 && row.missingSecrets.length > 0);
+}
+
+function unlessRefused(error: unknown): null {
+  if (!(error instanceof AppError) || isCancelled(error)) throw error;
+  return null;
+}
+
+function noteWhatIsLacking({ printer }: AppSession, { profileId, behind, skipped }: ConnectionHistory): void {
+  for (const { storeId, error } of behind)
+    printer.note(t('team.behind', { profileId, storeId, reason: errorWording(error) }));
+  for (const { error } of skipped.slice(0, MAX_NAMED_FILES))
+    printer.note(t('team.skipped', { reason: errorWording(error) }));
+  if (skipped.length > MAX_NAMED_FILES) printer.note(t('team.skippedMore', { more: skipped.length - MAX_NAMED_FILES }));
+}
