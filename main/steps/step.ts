@@ -99,6 +99,8 @@ interface StepBase<Context> {
   readonly limitMs?: number;
   /** True if the step reaches beyond the profile's servers: a command on this machine, HTTP. Rehearsals skip it. */
   readonly outside?: boolean;
+  /** True if it runs a program on this machine that the plan's data names. */
+  readonly runsProgram?: true;
   /** True if the plan's data already shows that this step will not run. The plan then does not list it. */
   readonly isLeftOut?: boolean;
   /** Called when the run reaches the step. False skips the step. */

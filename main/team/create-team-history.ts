@@ -94,7 +94,12 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
     if (!syncs.has(profileId)) {
       const made = import('./connection-sync.ts').then(({ ConnectionSync }) => {
         const sync: ConnectionSync = new ConnectionSync({
-          ...{ copy: openCopy(), profileId, fleet, clock, operator, dataFolder: host.paths.data },
+          copy: openCopy(),
+          profileId,
+          fleet,
+          clock,
+          operator,
+          dataFolder: host.paths.data,
           report: (error) => isClosed || report(error),
           stores: () => storesOf(profileId),
           runs: () => runs,

@@ -9,30 +9,31 @@ import { newerVersionError } from '../kit/files/stored-version.ts';
 
 const VERSION = 1;
 
-const SCHEMA = `
-  -- This console's chain for each connection. The place and the wrapped key are JSON.
-  CREATE TABLE own (
+const SCHEMA = [
+  // This console's chain for each connection. The place and the wrapped key are JSON.
+  `CREATE TABLE own (
     profile TEXT PRIMARY KEY, consoleId TEXT, publicKey TEXT, privateKey TEXT, place TEXT, placeReadMs INTEGER,
-    wrappedKey TEXT, dataKey BLOB);
-  -- How much of each local log is in a batch. A log of another connection has isOurs = 0.
-  CREATE TABLE sent (
-    profile TEXT, kind TEXT, name TEXT, bytes INTEGER, lines INTEGER, isOurs INTEGER, hasHashes INTEGER, PRIMARY KEY (profile, kind, name)) WITHOUT ROWID;
-  -- What this console has posted. A line waits for a batch while isNew = 1, and the last of each log stays.
-  CREATE TABLE posted (profile TEXT, kind TEXT, name TEXT, line TEXT, isNew INTEGER);
-  -- The other consoles. trust is an operator's decision, which overrules knowsKey.
-  CREATE TABLE consoles (
+    wrappedKey TEXT, dataKey BLOB)`,
+  // How much of each local log is in a batch. A log of another connection has isOurs = 0.
+  `CREATE TABLE sent (
+    profile TEXT, kind TEXT, name TEXT, bytes INTEGER, lines INTEGER, isOurs INTEGER, hasHashes INTEGER, PRIMARY KEY (profile, kind, name)) WITHOUT ROWID`,
+  // What this console has posted. A line waits for a batch while isNew = 1, and the last of each log stays.
+  `CREATE TABLE posted (profile TEXT, kind TEXT, name TEXT, line TEXT, isNew INTEGER)`,
+  // The other consoles. trust is an operator's decision, which overrules knowsKey.
+  `CREATE TABLE consoles (
     id TEXT PRIMARY KEY, profile TEXT, operator TEXT, machine TEXT, firstSeenMs INTEGER, writtenMs INTEGER, number INTEGER,
-    knowsKey INTEGER, trust INTEGER, isFollowed INTEGER);
-  -- Only the batches of this console have a row in lines.
-  CREATE TABLE batches (console TEXT, number INTEGER, hash TEXT, bytes INTEGER, PRIMARY KEY (console, number)) WITHOUT ROWID;
-  CREATE TABLE lines (hash TEXT PRIMARY KEY, line TEXT);
-  CREATE TABLE pieces (id INTEGER PRIMARY KEY, kind TEXT, name TEXT, console TEXT, number INTEGER, start INTEGER, lines TEXT);
-  CREATE INDEX pieces_by_log ON pieces (kind, name, console);
-  CREATE TABLE beats (
-    console TEXT, run TEXT, number INTEGER, heardMs INTEGER, writtenMs INTEGER, progress TEXT, isGone INTEGER, PRIMARY KEY (console, run));
-  -- Deriving a key from a passphrase takes a third of a second, so the key of another console is derived once.
-  CREATE TABLE keys (wrapped TEXT PRIMARY KEY, key BLOB);
-  PRAGMA user_version = ${VERSION};`;
+    knowsKey INTEGER, trust INTEGER, isFollowed INTEGER)`,
+  // Only the batches of this console have a row in lines.
+  `CREATE TABLE batches (console TEXT, number INTEGER, hash TEXT, bytes INTEGER, PRIMARY KEY (console, number)) WITHOUT ROWID`,
+  `CREATE TABLE lines (hash TEXT PRIMARY KEY, line TEXT)`,
+  `CREATE TABLE pieces (id INTEGER PRIMARY KEY, kind TEXT, name TEXT, console TEXT, number INTEGER, start INTEGER, lines TEXT)`,
+  `CREATE INDEX pieces_by_log ON pieces (kind, name, console)`,
+  `CREATE TABLE beats (
+    console TEXT, run TEXT, number INTEGER, heardMs INTEGER, writtenMs INTEGER, progress TEXT, isGone INTEGER, PRIMARY KEY (console, run))`,
+  // Deriving a key from a passphrase takes a third of a second, so the key of another console is derived once.
+  `CREATE TABLE keys (wrapped TEXT PRIMARY KEY, key BLOB)`,
+  `PRAGMA user_version = ${VERSION}`,
+].join(';');
 
 const BUSY_MS = 2000;
 /** SQLite's codes for a file that is broken, or none of its own. */

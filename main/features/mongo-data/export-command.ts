@@ -9,7 +9,7 @@ import { appError } from '../../kit/app-error.ts';
 import { createTerminalRenderer } from '../../terminal/draw.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
 import type { AppSession } from '../../terminal/session.ts';
-import { streamToFile, streamToStdout, withCsvBom } from '../../terminal/stream-out.ts';
+import { streamToFile, streamToStdout, withCsvBom } from '../../terminal/export/stream-out.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };

@@ -10,7 +10,7 @@ import { EXIT } from '../../terminal/exit-codes.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
 import { databaseOption, parseDatabaseOption, type DatabaseOption } from '../../terminal/redis/database-option.ts';
-import { streamToFile, streamToStdout, withCsvBom } from '../../terminal/stream-out.ts';
+import { streamToFile, streamToStdout, withCsvBom } from '../../terminal/export/stream-out.ts';
 import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };

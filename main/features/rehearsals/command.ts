@@ -1,7 +1,7 @@
 // `marsad rehearse <runbook> k=v…`: runs it first on a lab shaped like the profile, and compares the two plans.
 
 import type { Command } from 'commander';
-import type { RehearsalState } from '../../../shared/model/rehearsal.ts';
+import type { RehearsalState } from '../../../shared/model/runs/rehearsal.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { requireNoMissingArguments } from '../../terminal/confirm-target.ts';

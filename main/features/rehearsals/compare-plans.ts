@@ -1,7 +1,7 @@
 // Compares the plan for the target with the plan that was rehearsed. It ignores the wording and figures of readings, because a lab has
 // others.
 
-import type { PlanDifference } from '../../../shared/model/rehearsal.ts';
+import type { PlanDifference } from '../../../shared/model/runs/rehearsal.ts';
 import type { Plan, PlannedStep } from '../../../shared/model/run.ts';
 
 /** `translate` puts the lab's names into the target's. */

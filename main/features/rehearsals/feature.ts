@@ -1,6 +1,6 @@
 // A runbook tried on a lab of the target's shape.
 
-import { rehearsalsContract } from '../../../shared/contract/rehearsals.ts';
+import { rehearsalsContract } from '../../../shared/contract/runs/rehearsals.ts';
 import type { Feature } from '../feature.ts';
 import type { RehearsalsServices } from './handlers.ts';
 

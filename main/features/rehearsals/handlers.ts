@@ -1,7 +1,7 @@
 // Answers the calls about rehearsals, and gives them what they need: the target's sessions and plans, and a console of their own on the
 // lab.
 
-import type { rehearsalsContract } from '../../../shared/contract/rehearsals.ts';
+import type { rehearsalsContract } from '../../../shared/contract/runs/rehearsals.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { createNodeHost } from '../../kit/node-host.ts';
 import { createRunbookLibrary, type Runbook, type RunbookLibrary, type Step } from '../../runbooks/engine/runbook.ts';

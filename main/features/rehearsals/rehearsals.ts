@@ -9,7 +9,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import { AppError, isCancelled, type ErrorData } from '../../../shared/errors.ts';
 import { discardAs } from '../../../shared/errors/discard.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import type { Rehearsal, RehearsalState } from '../../../shared/model/rehearsal.ts';
+import type { Rehearsal, RehearsalState } from '../../../shared/model/runs/rehearsal.ts';
 import type { Session } from '../../fleet/session.ts';
 import type { Live } from '../../kit/live.ts';
 import type { RunbookEngine } from '../../runbooks/engine/runbook-engine.ts';

@@ -10,7 +10,7 @@ import {
   type RehearsalPhase,
   type RehearsalPhaseId,
   type RehearsalState,
-} from '../../../shared/model/rehearsal.ts';
+} from '../../../shared/model/runs/rehearsal.ts';
 import type { Plan, RunState } from '../../../shared/model/run.ts';
 import type { Text, Wording } from '../../../shared/text.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';

@@ -1,6 +1,6 @@
 // The runbooks there are, those that users write as files, and what one would do.
 
-import { runbookFilesContract } from '../../../shared/contract/runbook-files.ts';
+import { runbookFilesContract } from '../../../shared/contract/runs/runbook-files.ts';
 import type { Feature } from '../feature.ts';
 import type { RunbooksServices } from './handlers.ts';
 

@@ -1,7 +1,7 @@
 // Answers the calls and the stream about runbook files. The audit log shows who saved or removed one, because such a file is what will be
 // run.
 
-import { runbookFilesContract } from '../../../shared/contract/runbook-files.ts';
+import { runbookFilesContract } from '../../../shared/contract/runs/runbook-files.ts';
 import { createUserRunbookFiles } from '../../runbooks/files/file-library.ts';
 import { runAudited } from '../../kit/audit/audited.ts';
 import type { Handlers } from '../../kit/handlers.ts';

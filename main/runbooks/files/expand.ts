@@ -3,7 +3,7 @@
 
 import { formatAddress } from '../../../shared/address.ts';
 import { shardsOf, type RedisNode } from '../../../shared/model/redis.ts';
-import type { Plan, PlannedCommand } from '../../../shared/model/run.ts';
+import type { Plan } from '../../../shared/model/run.ts';
 import { splitCommaList } from '../../../shared/name-patterns.ts';
 import type { Text } from '../../../shared/text.ts';
 import { mongoReading, redisReading } from '../../steps/shared-reading.ts';
@@ -11,7 +11,6 @@ import type { RunbookContext } from '../engine/runbook.ts';
 import { compileConditions, plannedConditionsHold } from './conditions.ts';
 import { compileStepAction, planRunbookCall } from './doing.ts';
 import { durationMs, type RunbookFileLoop, type RunbookFile, type BilingualMarkdown } from './format.ts';
-import { quoteShellCommand } from '../../../shared/writers/shell-words.ts';
 import {
   runbookFileBlocks,
   effectiveStepConditions,
@@ -120,32 +119,16 @@ function stepData(
     title: words(step.title),
     phase: phase === null ? null : words(phase),
     guide: stepGuidanceOf(step, words),
-    commands: [
-      ...(step.commands ?? []).map(({ where = '', command }) => ({
-        where: fillTemplate(where, round.values),
-        command: fillTemplate(command, round.values),
-      })),
-      ...shownCommands(does),
-    ],
+    commands: (step.commands ?? []).map(({ where = '', command }) => ({
+      where: fillTemplate(where, round.values),
+      command: fillTemplate(command, round.values),
+    })),
     when: [...outer, ...own].filter(({ all }) => all.length > 0),
     limitMs: step.limit === undefined ? null : durationMs(step.limit),
     retry: step.retry ? { tries: step.retry.tries, firstPauseMs: durationMs(step.retry.pause ?? '1 s') } : null,
     later,
     does,
   };
-}
-
-/** What the console itself will run or send, as an operator would type it. */
-function shownCommands(does: CompiledStep['does']): readonly PlannedCommand[] {
-  if (does.kind === 'command') return [{ where: 'localhost', command: quoteShellCommand(does.command.argv) }];
-  if (does.kind !== 'http') return [];
-  const { method, url, follow } = does.http;
-  return [
-    {
-      where: 'localhost',
-      command: `curl ${follow ? '-L ' : ''}${method === 'GET' ? '' : `-X ${method} `}${quoteShellCommand([url])}`,
-    },
-  ];
 }
 
 /** The values of each round: the parameters and the loop's own variable. Throws `bad_request` where there are none. */

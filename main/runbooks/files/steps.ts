@@ -7,6 +7,7 @@ import type { Reading } from '../../steps/step.ts';
 import { conditionHolds, FAILED_CHECK_PREFIX, evaluateReadingAssertions } from './conditions.ts';
 import { runHttpStep } from './http/http-request.ts';
 import { quoteShellCommand } from '../../../shared/writers/shell-words.ts';
+import type { PlannedCommand } from '../../../shared/model/run.ts';
 import { localCommandFailure, runLocalCommand, commandOutputTail } from '../engine/local-command.ts';
 import type { CompiledStepAction, RunbookFilePlanData, CompiledStep, CompiledWhenClause } from './plan-data.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -54,17 +55,32 @@ function stepOf(data: CompiledStep, find: FindRunbook): readonly Step[] {
   }
 }
 
+/** What the console itself will run or send, as an operator would type it. It is made from the same data, so the two cannot differ. */
+function shownCommands(does: CompiledStep['does']): readonly PlannedCommand[] {
+  if (does.kind === 'command') return [{ where: 'localhost', command: quoteShellCommand(does.command.argv) }];
+  if (does.kind !== 'http') return [];
+  const { method, url, follow } = does.http;
+  return [
+    {
+      where: 'localhost',
+      command: `curl ${follow ? '-L ' : ''}${method === 'GET' ? '' : `-X ${method} `}${quoteShellCommand([url])}`,
+    },
+  ];
+}
+
 function baseOf(
   data: CompiledStep,
-): Pick<Step, 'id' | 'title' | 'phase' | 'guide' | 'commands' | 'limitMs' | 'outside' | 'when'> {
+): Pick<Step, 'id' | 'title' | 'phase' | 'guide' | 'commands' | 'limitMs' | 'outside' | 'runsProgram' | 'when'> {
   const guide = Object.entries(data.guide).map(([name, words]: [string, Wording]) => [name, wordingToText(words)]);
+  const commands = [...data.commands, ...shownCommands(data.does)];
   return {
     id: data.id,
     title: wordingToText(data.title),
     ...(data.phase ? { phase: wordingToText(data.phase) } : {}),
     ...(guide.length > 0 ? { guide: Object.fromEntries(guide) } : {}),
-    ...(data.commands.length > 0 ? { commands: data.commands } : {}),
+    ...(commands.length > 0 ? { commands } : {}),
     ...(data.does.kind === 'http' || data.does.kind === 'command' ? { outside: true } : {}),
+    ...(data.does.kind === 'command' && { runsProgram: true }),
     ...(data.limitMs === null ? {} : { limitMs: data.limitMs }),
     ...(data.when.length > 0 ? { when: (context) => decide(data.when, context) } : {}),
   };

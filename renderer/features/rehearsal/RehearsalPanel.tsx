@@ -1,7 +1,7 @@
 // One rehearsal, live or over: how it goes or how it ended in one sentence, the phases, the comparison, and the run on the lab.
 
-import type { RehearsalState } from '../../../shared/model/rehearsal.ts';
-import { REHEARSAL_PHASES } from '../../../shared/model/rehearsal.ts';
+import type { RehearsalState } from '../../../shared/model/runs/rehearsal.ts';
+import { REHEARSAL_PHASES } from '../../../shared/model/runs/rehearsal.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { EmptyState, Notice, StreamLoader } from '../../components/States.tsx';
 import { NameValueList } from '../../components/MetricTile.tsx';

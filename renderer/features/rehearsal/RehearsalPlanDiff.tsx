@@ -1,6 +1,6 @@
 // The plan on the target and the plan on the lab: the same, or in what they differ, side by side.
 
-import type { PlanDifference, RehearsalState } from '../../../shared/model/rehearsal.ts';
+import type { PlanDifference, RehearsalState } from '../../../shared/model/runs/rehearsal.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { Code } from '../../components/Code.tsx';
 import { HealthIcon } from '../../components/Health.tsx';

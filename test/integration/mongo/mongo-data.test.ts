@@ -9,7 +9,7 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { Decimal128, Double, Long, type Document } from 'mongodb';
 import { rawBsonDocument } from '../../../main/servers/mongo/values/documents.ts';
-import { streamToFile } from '../../../main/terminal/stream-out.ts';
+import { streamToFile } from '../../../main/terminal/export/stream-out.ts';
 import type { RpcRequestOf } from '../../../shared/contract/index.ts';
 import type { ExportSummary } from '../../../shared/contract/mongo/data.ts';
 import { readExportChunks } from '../../../shared/views/mongo/export.ts';

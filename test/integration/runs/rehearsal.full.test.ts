@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { formatAddress } from '../../../shared/address.ts';
-import type { RehearsalState } from '../../../shared/model/rehearsal.ts';
+import type { RehearsalState } from '../../../shared/model/runs/rehearsal.ts';
 import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';

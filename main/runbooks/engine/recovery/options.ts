@@ -26,7 +26,7 @@ import { claimOf } from './claim.ts';
 import type { RunbookEngineParts } from '../start-run.ts';
 import { createStepContext, journalOfRun, NEVER_ABORTED_SIGNAL, rejectJournalWrite } from '../step-context.ts';
 import { completionOfBegunAct, pollStepCompletion } from '../steps.ts';
-import { actsBeyondJournal, approvalObstacle } from '../team/take-over.ts';
+import { actsBeyondJournal, takeOverObstacle } from '../team/take-over.ts';
 import { runbookTargetAreas } from '../target-locks.ts';
 
 export function requireRecoverable(record: RunRecord): void {
@@ -68,9 +68,10 @@ export async function findWays(
   let record = loadRun(dataFolder, runId, team) ?? view.record();
   requireRecoverable(record);
   const runbook = library.find(runbookIdOfRun(record.state.run));
-  const isReadable = runbook && !record.isOnlyShown && !(context instanceof AppError);
-  const refusal = isReadable ? await approvalObstacle(parts, record, runbook, context.profile) : null;
-  const steps = refusal ? null : knownSteps(library, record);
+  const known = knownSteps(library, record);
+  const isReadable = runbook && known && !(context instanceof AppError);
+  const refusal = isReadable ? await takeOverObstacle(parts, record, { runbook, steps: known }, context.profile) : null;
+  const steps = refusal ? null : known;
   const intents: JournalEntry[] = [];
   const verdicts = new Map<string, StepCompletionVerdict>();
   let trouble =

@@ -5,10 +5,18 @@ import type { Profile } from '../../../../shared/model/profile.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import type { RunbookEngineOptions } from '../engine-options.ts';
-import { hashPlan } from '../records/plan-hash.ts';
+import { canonicalJson, hashPlan } from '../records/plan-hash.ts';
 import type { RunList } from '../records/run-list.ts';
 import { untrustedConsoleOf, type RunRecord } from '../records/run-record.ts';
 import type { ActStep, Runbook, Step } from '../runbook.ts';
+
+interface Parts {
+  readonly options: RunbookEngineOptions;
+  readonly list: RunList;
+}
+
+const isSettled = ({ state }: RunRecord, stepId: string): boolean =>
+  ['done', 'skipped'].includes(state.steps[stepId]!.status);
 
 export function requireTrusted(record: RunRecord): void {
   const { id: consoleId, operator, machine } = untrustedConsoleOf(record) ?? {};
@@ -18,8 +26,24 @@ export function requireTrusted(record: RunRecord): void {
 }
 
 /** This console's rules count, whatever the console that began the run had asked for. Null if nothing speaks against it. */
-export async function approvalObstacle(
-  { options, list }: { readonly options: RunbookEngineOptions; readonly list: RunList },
+export async function takeOverObstacle(
+  parts: Parts,
+  record: RunRecord,
+  { runbook, steps }: { readonly runbook: Runbook; readonly steps: readonly Step[] },
+  profile: Profile,
+): Promise<Text | null> {
+  if (!record.startedElsewhere) return null;
+  const shown = new Map(record.state.plan.steps.map(({ id, commands }) => [id, canonicalJson(commands)]));
+  if (steps.some(({ id, outside, commands = [] }) => outside && canonicalJson(commands) !== shown.get(id)))
+    return text('engine.way.other-commands');
+  const isOpen = ({ id }: Step): boolean => !isSettled(record, id);
+  if (profile.localCommands !== true && steps.some((step) => step.runsProgram && isOpen(step)))
+    return text('engine.way.no-commands');
+  return approvalObstacle(parts, record, runbook, profile);
+}
+
+async function approvalObstacle(
+  { options, list }: Parts,
   { startedElsewhere: plan, approval, state: { run } }: RunRecord,
   runbook: Runbook,
   profile: Profile,
@@ -46,9 +70,7 @@ export async function approvalObstacle(
  */
 export function actsBeyondJournal(record: RunRecord, steps: readonly Step[]): readonly ActStep[] {
   if (!record.mayLackEntries) return [];
-  const open = steps.filter(
-    ({ id }) => !['done', 'skipped'].includes(record.state.steps[id]!.status) && !record.begun.includes(id),
-  );
+  const open = steps.filter(({ id }) => !isSettled(record, id) && !record.begun.includes(id));
   const question = open.findIndex(({ id, kind }) => kind === 'manual' && record.state.steps[id]?.answer === null);
   return open
     .slice(0, question < 0 ? undefined : question)

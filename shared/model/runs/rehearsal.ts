@@ -1,8 +1,8 @@
 // A rehearsal as data: a runbook run first on a lab shaped like its target, and the two plans compared.
 
-import type { ErrorData } from '../errors.ts';
-import type { Text, Wording } from '../text.ts';
-import type { RunMeasure, Plan, RunStatus, RunStep } from './run.ts';
+import type { ErrorData } from '../../errors.ts';
+import type { Text, Wording } from '../../text.ts';
+import type { RunMeasure, Plan, RunStatus, RunStep } from '../run.ts';
 
 /** In this order. `remove` happens whatever became of the others. */
 export const REHEARSAL_PHASES = ['shape', 'lab', 'prepare', 'plan', 'run', 'remove'] as const;

@@ -6,8 +6,8 @@ import {
   type CheckedRunbookFile,
   type CustomRunbookFilesState,
   type RunbookFileText,
-} from '../model/runbook-file.ts';
-import { defineRpcCall, EmptyInput, defineRpcStream } from './define.ts';
+} from '../../model/runbook-file.ts';
+import { defineRpcCall, EmptyInput, defineRpcStream } from '../define.ts';
 
 const FileName = z.string().min(1).max(100);
 const Source = z.string().max(300_000);

@@ -4,13 +4,13 @@ import { randomBytes } from 'node:crypto';
 import { fstatSync, writeFileSync } from 'node:fs';
 import { open, realpath, rm, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { AppError } from '../../shared/errors.ts';
-import { discardAs } from '../../shared/errors/discard.ts';
-import { CSV_BOM } from '../../shared/writers/csv.ts';
-import { appError } from '../kit/app-error.ts';
-import { renamePath } from '../kit/platform/files.ts';
-import { escapeFileForTerminal } from './printable.ts';
-import { isDiskFull } from './terminal.ts';
+import { AppError } from '../../../shared/errors.ts';
+import { discardAs } from '../../../shared/errors/discard.ts';
+import { CSV_BOM } from '../../../shared/writers/csv.ts';
+import { appError } from '../../kit/app-error.ts';
+import { renamePath } from '../../kit/platform/files.ts';
+import { escapeFileForTerminal } from '../printable.ts';
+import { isDiskFull } from '../terminal.ts';
 
 export interface StreamedOutput {
   /** False: the reader closed the pipe first, as `head` does. That is no failure. */

@@ -1,8 +1,8 @@
 // A rehearsal changes nothing on the profile's own servers, so it is `read`: it may be done on a read-only profile.
 
 import { z } from 'zod';
-import { defineRpcCall, defineRpcStream } from './define.ts';
-import { REHEARSAL_TABLES, type RehearsalState } from '../model/rehearsal.ts';
+import { defineRpcCall, defineRpcStream } from '../define.ts';
+import { REHEARSAL_TABLES, type RehearsalState } from '../../model/runs/rehearsal.ts';
 
 const OnRehearsal = z.strictObject({ rehearsalId: z.string().min(1).max(100) });
 
