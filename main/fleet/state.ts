@@ -38,6 +38,7 @@ import { diagnose } from './diagnosis/diagnose.ts';
 import { NO_PROBE, type Probe } from './diagnosis/probe.ts';
 import { rankOf } from './diagnosis/links.ts';
 import { isError, isErrorOf, isOrQuotesError } from '../../shared/errors/kinds.ts';
+import { countsFor } from '../../shared/backups/stores/own-sets.ts';
 
 export const FLEET_AREAS: readonly FleetArea[] = [REDIS_FLEET_AREA, MONGO_FLEET_AREA, BACKUPS_FLEET_AREA];
 
@@ -132,7 +133,7 @@ export function withFleetProblems(state: FleetState, known: BackupProblemContext
   ];
   const problems: Record<string, Problem> = {};
   const redisBackups = Object.values(look.views.redis.length > 0 ? (known.backups?.sets ?? {}) : {})
-    .filter((set) => set.redis !== null && set.profileId === state.profile.id)
+    .filter((set) => set.redis !== null && countsFor(set, state.profile.id))
     .toSorted((a, b) => b.finishedMs - a.finishedMs);
   const evidence = {
     ...look.views,

@@ -4,6 +4,7 @@ import { hasCompleteMongoData, sortBackupsNewestFirst, type BackupsState } from 
 import type { FleetState } from '../model/fleet.ts';
 import { restorability, restorableFacts } from '../backups/restorable.ts';
 import type { SchedulesState } from '../model/schedule.ts';
+import { countsFor } from '../backups/stores/own-sets.ts';
 
 export const ONBOARDING_STEPS = ['connect', 'store', 'backup', 'drill', 'schedule'] as const;
 export type OnboardingStepName = (typeof ONBOARDING_STEPS)[number];
@@ -53,7 +54,7 @@ function backedUp({ profileId, hasStore, backups }: OnboardingReadings): Record<
   // A store that cannot be read may hold what the others lack.
   const lacking = stores.some(({ trouble }) => trouble !== null) ? UNKNOWN : OPEN;
   const sets = sortBackupsNewestFirst(Object.values(backups.sets)).filter(
-    (set) => set.profileId === profileId && hasCompleteMongoData(set),
+    (set) => countsFor(set, profileId) && hasCompleteMongoData(set),
   );
   // A proof that has grown old was made all the same: the board tells of its age.
   const judged = (state: string) => sets.find((set) => restorability(restorableFacts(set), 0, Infinity) === state);

@@ -43,6 +43,8 @@ export interface BackupSet {
   /** The id under which the catalogue groups the backups of one deployment, whatever their format. */
   readonly owner: string;
   readonly ownership: BackupOwnership;
+  /** The id of the connection that lists it, if a connection with another id took it of the same servers. Only that one's retention deletes it. */
+  readonly sharedWith?: string | undefined;
   /** A few of the servers that it was taken of, as `host:port`. Absent in an encrypted set. */
   readonly sources?: readonly string[] | undefined;
   readonly startedMs: number;

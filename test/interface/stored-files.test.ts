@@ -11,7 +11,7 @@ import { createApp } from '../../main/app.ts';
 import { createAlertEpisodeStore } from '../../main/fleet/alerts/open-episodes.ts';
 import { createDataDeclarations } from '../../main/inventory/declarations.ts';
 import { auditAnchorPath } from '../../main/kit/audit/audit-log.ts';
-import { writeBackupVerification } from '../../main/backup/stores/verification-files.ts';
+import { writeBackupVerification } from '../../main/backup/stores/joined/verification-files.ts';
 import { createFileLog } from '../../main/kit/log.ts';
 import { createNodeHost } from '../../main/kit/node-host.ts';
 import { systemClock } from '../../main/kit/system-clock.ts';

@@ -23,6 +23,7 @@ import { replayIntoTempBackup } from '../scratch/replay-redis.ts';
 import { openPlannedBackup, ownershipOfManifest } from '../stores/planned-copy.ts';
 import { HeldJobs } from './held-jobs.ts';
 import { sampleBackupCollections, sampleBackupKeys, sampleStreamKeys } from './old-data.ts';
+import { countsFor } from '../../../shared/backups/stores/own-sets.ts';
 
 export async function restoreChange(
   context: ReplayContext,
@@ -85,14 +86,14 @@ async function collectionsChange(
   const chosen = collectionsToRestore(set.manifest, mongo).filter(({ type }) => type === 'collection');
   const targetOf = (namespace: string): string => namespaceOf(restoreTargetNamespace(mongo, parseNamespace(namespace)));
   const old = await sampleBackupCollections(set, chosen);
-  const { profileId, ownership } = await ownershipOfManifest(context.backups, set.manifest);
+  const verdict = await ownershipOfManifest(context.backups, set.manifest);
   return {
     system: 'mongo',
     effect: 'replaces',
     namespaces: [...chosen.map(namespaceOf), ...(mongo.younger ?? [])].map(targetOf),
     old: old.map((each) => ({ ...each, namespace: targetOf(each.namespace) })),
     // After a total loss, the new connection often has the old one's name.
-    isRecovery: profileId !== context.profile.id || ownership === 'presumed',
+    isRecovery: !countsFor(verdict, context.profile.id) || verdict.ownership === 'presumed',
   };
 }
 

@@ -14,6 +14,7 @@ import { redisRevertWindow } from '../revert/windows.ts';
 import { HeldJobs } from './held-jobs.ts';
 import { sampleBackupCollections } from './old-data.ts';
 import { sampleHistory } from './reverted-queues.ts';
+import { countsFor } from '../../../shared/backups/stores/own-sets.ts';
 
 export async function revertChange(
   context: ReplayContext,
@@ -34,7 +35,7 @@ export async function revertChange(
         };
   }
   if (system === 'mongo') {
-    const newest = (await backups.list()).find(({ profileId, mongo }) => profileId === profile.id && mongo !== null);
+    const newest = (await backups.list()).find((set) => countsFor(set, profile.id) && set.mongo !== null);
     const set = newest && (await backups.open(newest.id, { signal }));
     const isChanged = (namespace: string): boolean => changed.mongo.some((each) => matchesWildcard(each, namespace));
     const inSet = set?.manifest.mongo!.collections.filter((each) => isChanged(namespaceOf(each))) ?? [];

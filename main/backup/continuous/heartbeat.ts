@@ -9,7 +9,7 @@ import { REDIS_PITR_GAP_REASONS } from '../../../shared/model/redis-coverage.ts'
 import type { BackupSetCatalogue } from '../catalogue.ts';
 import { ReplicationBranchSchema } from '../redis/stream/slice-schema.ts';
 import { nullIfUnmounted } from '../set/errors.ts';
-import { readOwnedFile, writeOwnedFile } from '../ownership/owned-files.ts';
+import { fileStemsOf, ownFileStem } from '../ownership/owned-files.ts';
 
 const Side = z.object({
   phase: z.enum(['starting', 'base', 'saving', 'retrying']),
@@ -50,10 +50,14 @@ const BackupHeartbeat = z.object({
   isRetired: z.boolean().optional(),
   sides: z.object({ mongo: Side.optional(), redis: Side.optional() }),
 });
-export type BackupHeartbeat = z.infer<typeof BackupHeartbeat>;
+export type BackupHeartbeat = z.infer<typeof BackupHeartbeat> & {
+  /** True if it is the file of another connection to the same servers, which this one must not continue. */
+  readonly isOfOtherConnection?: true;
+};
 export type HeartbeatByDatabase = BackupHeartbeat['sides'];
 
 const KIND = 'continuous';
+const MAX_FILE_BYTES = 64 * 1024;
 
 export const BACKUP_HEARTBEAT_INTERVAL_MS = 2000;
 /** No other console can have taken over within so many beats of the last one. */
@@ -62,7 +66,7 @@ export const CERTAIN_BEATS = 4;
 interface HeartbeatPlace {
   /** Default: the first store. */
   readonly storeId?: string | undefined;
-  /** As in {@link readOwnedFile}. */
+  /** True if only the file that this connection writes counts. */
   readonly isExact?: boolean;
 }
 
@@ -72,23 +76,33 @@ export async function readBackupHeartbeat(
   profileId: string,
   { storeId, isExact = false }: HeartbeatPlace = {},
 ): Promise<BackupHeartbeat | null> {
-  await (await backups.find(storeId)).identity?.verify(); // the empty folder of an unmounted disk has no file either
-  const found = await readOwnedFile(backups, { kind: KIND, source: profileId, storeId }, { isExact });
-  try {
-    return found && BackupHeartbeat.parse(JSON.parse(found.content.toString()));
-  } catch (error) {
-    discard('unknown', error);
-    return null;
+  const { identity, objects } = await backups.find(storeId);
+  await identity?.verify(); // the empty folder of an unmounted disk has no file either
+  for await (const { stem, source } of isExact
+    ? [{ stem: await ownFileStem(backups, KIND, profileId), source: profileId }]
+    : fileStemsOf(backups, KIND, profileId)) {
+    const content = await objects.get(`${stem}.json`, MAX_FILE_BYTES);
+    if (content === null) continue;
+    try {
+      const heartbeat = BackupHeartbeat.parse(JSON.parse(content.toString()));
+      return source === profileId ? heartbeat : { ...heartbeat, isOfOtherConnection: true };
+    } catch (error) {
+      discard('unknown', error);
+      return null;
+    }
   }
+  return null;
 }
 
-export function writeBackupHeartbeat(
+/** The file is a lease, so it is overwritten: of two consoles that write together, both must read the later one. */
+export async function writeBackupHeartbeat(
   backups: BackupSetCatalogue,
   profileId: string,
   heartbeat: BackupHeartbeat,
   storeId?: string,
 ): Promise<void> {
-  return writeOwnedFile(backups, { kind: KIND, source: profileId, storeId }, heartbeat);
+  const [{ objects }, stem] = await Promise.all([backups.find(storeId), ownFileStem(backups, KIND, profileId)]);
+  await objects.put(`${stem}.json`, `${JSON.stringify(heartbeat)}\n`);
 }
 
 export function newestBackupHeartbeat(all: readonly (BackupHeartbeat | null)[]): BackupHeartbeat | null {

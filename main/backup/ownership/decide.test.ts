@@ -99,5 +99,27 @@ const TABLE = {
   ],
 };
 
+test('a connection to MongoDB alone claims no staging that shares it, and its backups count for no wider connection', () => {
+  const sets = [];
+  for (const [nowMs, [name, servers]] of [
+    ['shop', { ...mongo('p1', 'A'), ...redis('r1') }],
+    ['staging', { ...mongo('p1', 'A'), ...redis('r2') }],
+    ['documents', mongo('p1', 'A')],
+    ['prod', { ...mongo('p1', 'A'), ...redis('r1') }],
+  ].entries()) {
+    const reading = { servers, empty: [], silent: [] };
+    const met = deploymentAfterReading(undefined, reading, { addresses: '', machine: name }, { nowMs, randomId: name });
+    const { known, alsoOwn } = joinDeploymentInStores(met, sets, Object.keys(servers));
+    assert.ok(!alsoOwn.includes(sets.find(({ id }) => id === 'staging')?.deployment.id));
+    sets.unshift({ id: name, profileId: name, deployment: known.identity, startedMs: nowMs });
+    if (name !== 'prod') continue;
+    const verdicts = decideOwnership({ profileId: name, known, sets, claims: new Map() }).sets;
+    assert.deepEqual(
+      [...verdicts].flatMap(([id, { sharedWith }]) => (sharedWith ? id : [])),
+      ['shop'],
+    );
+  }
+});
+
 for (const [name, [events, expected]] of Object.entries(TABLE))
   test(`ownership after ${name}`, () => assert.deepEqual(ownershipAfter(events), expected));

@@ -2,7 +2,7 @@
 
 import { DATABASE_KINDS } from '../../../shared/backups/annotations.ts';
 import { qualifiedSourceName } from '../../../shared/backups/stores/own-sets.ts';
-import type { BackupSet } from '../../../shared/model/backup.ts';
+import { type BackupSet, isRescueBackup } from '../../../shared/model/backup.ts';
 import type { BackupOwnership, DeploymentIdentity, DeploymentServerIds } from '../../../shared/model/deployment.ts';
 import { groupOlderBackups, logsOf, serverIdsOf, type OlderHeader } from './earlier-releases.ts';
 import { areOtherServers, matchServers, shortHash, type KnownDeployment } from './identity.ts';
@@ -14,7 +14,7 @@ export type ListedItem = OlderHeader & {
   readonly profileId: string;
   readonly deployment?: (Pick<DeploymentIdentity, 'id'> & Partial<DeploymentIdentity>) | undefined;
 };
-export type OwnershipVerdict = Pick<BackupSet, 'profileId' | 'owner' | 'ownership'>;
+export type OwnershipVerdict = Pick<BackupSet, 'profileId' | 'owner' | 'ownership' | 'sharedWith'>;
 
 /** What one deployment says is its own or not, by the id of another deployment, or of a backup that names none. */
 export type Claims = Readonly<Record<string, { readonly isOwn: boolean; readonly atMs: number }>>;
@@ -38,6 +38,8 @@ export interface Ownership {
   verdictsOn(items: readonly ListedItem[]): readonly OwnershipVerdict[];
   /** The ids under which a source may have files in the stores, the one to write first. Null stands for the names of earlier releases. */
   fileOwnersOf(source: string): readonly (string | null)[];
+  /** The other connections whose backups count for a source, the latest to take one first. */
+  connectionsSharingWith(source: string): readonly string[];
 }
 
 const OLDER_BACKUP_ID = /^\d{4}-/;
@@ -83,6 +85,14 @@ export function decideOwnership(evidence: OwnershipEvidence): Ownership {
     return headOf(owner) === guessed ? 'presumed' : 'unclear';
   }
 
+  /** The backups of a connection to Redis alone must not become the newest of one that also has MongoDB. */
+  function isShared(name: string, owner: string): boolean {
+    if (name === profileId || isRescueBackup({ profileId: name })) return false;
+    const taken = (byOwner.get(owner) ?? []).filter((set) => set.profileId === name);
+    const needed = DATABASE_KINDS.filter((database) => known?.identity.servers[database]);
+    return taken.length === 0 || taken.some((set) => needed.every((database) => serversOf(set)[database]));
+  }
+
   const verdicts = new Map<string, OwnershipVerdict>();
   function verdictOn(name: string, owner: string): OwnershipVerdict {
     const key = `${name} ${owner}`;
@@ -97,6 +107,7 @@ export function decideOwnership(evidence: OwnershipEvidence): Ownership {
       profileId: isPlain ? name : qualifiedSourceName(name, headOf(owner)),
       owner: headOf(owner),
       ownership,
+      ...(ownership === 'own' && isShared(name, owner) && { sharedWith: profileId }),
     };
     return verdicts.set(key, verdict).get(key)!;
   }
@@ -109,7 +120,7 @@ export function decideOwnership(evidence: OwnershipEvidence): Ownership {
     if (byOwner.has(id) || own.has(id) || former.has(id)) return undefined;
     const before = family.formerOf({ after, sinceMs }).find((owner) => byOwner.has(owner));
     if (before === undefined || before === ownId) return undefined;
-    const verdict = verdictOn(name, before);
+    const { sharedWith: _, ...verdict } = verdictOn(name, before);
     return verdict.ownership === 'own' ? { ...verdict, ownership: 'presumed' } : verdict;
   }
 
@@ -131,6 +142,9 @@ export function decideOwnership(evidence: OwnershipEvidence): Ownership {
 
   return {
     sets: ofSets,
+    connectionsSharingWith: (source) => [
+      ...new Set([...ofSets.values()].flatMap((each) => (each.sharedWith === source ? each.profileId : []))),
+    ],
     verdictsOn(items) {
       const byLog = new Map<string, string>();
       const note = (item: ListedItem, owner: string): void => {

@@ -22,12 +22,12 @@ import {
 } from './identity.ts';
 import type { DatabaseReading } from './read-servers.ts';
 import {
+  addStoredClaims,
   backupsWrittenHere,
   mergeClaims,
   openDeploymentMemory,
   readMachineId,
   readStoredClaims,
-  writeStoredClaims,
   type DeploymentMemory,
 } from './records.ts';
 
@@ -279,13 +279,9 @@ export function createBackupDeployment(
   /** Resolves with the stores that lack some of the claims afterwards. */
   async function publish({ stores }: StoresListing, { known, claims }: DeploymentMemory): Promise<readonly string[]> {
     const { id } = known!.identity;
-    if (claims[id] === undefined) return [];
-    const write = async (objects: ObjectStore): Promise<void> => {
-      const stored = await readStoredClaims(objects, id);
-      const all = mergeClaims(stored, claims[id]);
-      if (!isJsonEqual(stored, all)) await writeStoredClaims(objects, id, all);
-    };
-    const results = await Promise.allSettled([...stores.values()].map(write));
+    const own = claims[id];
+    if (own === undefined) return [];
+    const results = await Promise.allSettled([...stores.values()].map((objects) => addStoredClaims(objects, id, own)));
     const told = [...stores.keys()].filter((_, index) => results[index]!.status === 'fulfilled');
     return profile.stores.map((store) => store.id).filter((store) => !told.includes(store));
   }

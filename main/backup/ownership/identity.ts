@@ -141,8 +141,10 @@ export function joinDeploymentInStores(
     );
   const [oldest] = same.toSorted((a, b) => a.sinceMs - b.sinceMs || (a.id < b.id ? -1 : 1));
   if (oldest === undefined) return { known, alsoOwn: [] };
-  // An id whose every backup is of these processes was only a second name for them.
-  const alsoOwn = [...new Set([identity.id, ...same.map(({ id }) => id)])].filter(
+  // An id whose every backup is of these processes was only a second name for them. A connection to MongoDB alone also matches a staging
+  // that shares it, and must not claim that for production.
+  const alike = same.filter(({ servers }) => !areOtherServers(oldest.servers, servers));
+  const alsoOwn = [...new Set([identity.id, ...alike.map(({ id }) => id)])].filter(
     (id) => id !== oldest.id && (byId.get(id) ?? []).every(isSame),
   );
   if (oldest.id === identity.id && oldest.sinceMs >= identity.sinceMs) return { known, alsoOwn };

@@ -5,12 +5,12 @@ import { mkdir, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { DATABASE_KINDS } from '../../../shared/backups/annotations.ts';
-import { discard, discardAs } from '../../../shared/errors/discard.ts';
+import { discardAs } from '../../../shared/errors/discard.ts';
 import { readRegularFile } from '../../kit/files/plain-file.ts';
-import { newerVersionError, textHasNewerFormatVersion } from '../../kit/files/stored-version.ts';
 import { machineName } from '../../kit/platform/process-table.ts';
 import { createJsonFileStore, type JsonFileStore } from '../../kit/settings/stored-file.ts';
 import { makeBackupId } from '../set/set-folder.ts';
+import { changeJoinedFiles, readJoinedFiles, RECORDS_FOLDER, type JoinedFiles } from '../stores/joined/joined-files.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
 import type { Claims } from './decide.ts';
 import { DeploymentId, DeploymentIdentitySchema, shortHash, type KnownDeployment } from './identity.ts';
@@ -81,22 +81,24 @@ export async function backupsWrittenHere(dataFolder: string, ids: readonly strin
   return written;
 }
 
-const claimsFileOf = (deploymentId: string): string => `claims-${deploymentId}.json`;
+const claimsFilesOf = (deploymentId: string): JoinedFiles<{ readonly claims: Claims }> => ({
+  folder: RECORDS_FOLDER,
+  stem: `claims-${deploymentId}`,
+  firstFile: `claims-${deploymentId}.json`,
+  maxBytes: MAX_RECORD_BYTES,
+  schema: z.object({ claims: ClaimsSchema }),
+  join: (a, b) => ({ claims: mergeClaims(a.claims, b.claims) }),
+});
 
-/** A damaged file counts as none, because the next backup replaces it. Throws `damaged` for one of a newer version. */
+/** A file that cannot be read counts as none, because the next backup passes its machine's claims on again. */
 export async function readStoredClaims(objects: ObjectStore, deploymentId: string): Promise<Claims> {
-  const text = String((await objects.get(claimsFileOf(deploymentId), MAX_RECORD_BYTES)) ?? '');
-  if (textHasNewerFormatVersion(1, text)) throw newerVersionError(`${objects.location}/${claimsFileOf(deploymentId)}`);
-  try {
-    return ClaimsSchema.parse(JSON.parse(text).claims);
-  } catch (error) {
-    discard('unknown', error);
-    return {};
-  }
+  return (await readJoinedFiles(objects, claimsFilesOf(deploymentId))).value?.claims ?? {};
 }
 
-export function writeStoredClaims(objects: ObjectStore, deploymentId: string, claims: Claims): Promise<void> {
-  return objects.put(claimsFileOf(deploymentId), `${JSON.stringify({ version: 1, claims })}\n`);
+export function addStoredClaims(objects: ObjectStore, deploymentId: string, claims: Claims): Promise<void> {
+  return changeJoinedFiles(objects, claimsFilesOf(deploymentId), (before) => ({
+    claims: mergeClaims(before?.claims, claims),
+  }));
 }
 
 /** Of two answers about the same thing, the later one counts. */

@@ -5,6 +5,7 @@ import { redisReading } from '../../steps/shared-reading.ts';
 import type { ReplayContext } from '../context.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { DATABASE_KINDS } from '../../../shared/backups/annotations.ts';
+import { countsFor } from '../../../shared/backups/stores/own-sets.ts';
 
 export interface NewestBackups {
   readonly sets: readonly BackupSet[];
@@ -21,7 +22,7 @@ export async function readNewestBackups(
 ): Promise<NewestBackups> {
   // A check that passes lets a runbook change the servers, so a backup that is only presumed to be theirs does not count.
   const all = (await context.backups.list()).filter(
-    ({ profileId, ownership }) => profileId === context.profile.id && ownership === 'own',
+    (set) => countsFor(set, context.profile.id) && set.ownership === 'own',
   );
   const counted = all.filter(counts);
   if (counted.length === 0) return { sets: [], lacking: 'all' };

@@ -14,11 +14,7 @@ import {
   clusterTimeToMs,
   type ClusterTime,
 } from '../../../shared/backups/moment.ts';
-import {
-  findRedisRestorePoint,
-  redisBaseBackups,
-  computeRedisPitrCoverage,
-} from '../../../shared/backups/redis-coverage.ts';
+import { findRedisRestorePoint } from '../../../shared/backups/redis-coverage.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { OplogCoverage, OplogSlice, MongoRestorePoint } from '../../../shared/model/coverage.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
@@ -33,15 +29,11 @@ import type { DestructiveWriteMark } from '../../../shared/timeline/activity.ts'
 import { SAME_FLUSH_MS, toDataLossEvents } from '../../../shared/timeline/marks.ts';
 import { appError } from '../../kit/app-error.ts';
 import { withDamagedSlices, type BackupCatalogue, type BackupReadOptions } from '../catalogue.ts';
-import { pitrBaseBackups, readMongoPitrCoverage, readPartialMongoCoverage, readOplogSlices } from './read-coverage.ts';
+import { pitrBaseBackups, readMongoPitrCoverage, readPartialMongoCoverage, oplogSlicesOf } from './read-coverage.ts';
 import { CLUSTER_FLUSH_WINDOW_MS, type RedisPitrTarget, type ShardHistory } from '../redis/replay/history.ts';
-import {
-  listBackupsInStore,
-  readRedisPitrCoverage,
-  readRedisSlices,
-  readShardStream,
-} from '../redis/stream/read-stream.ts';
+import { readRedisPitrCoverage, readRedisHistory, readShardStream } from '../redis/stream/read-stream.ts';
 import { DATABASE_KIND_LABELS, type DatabaseKind } from '../../../shared/backups/annotations.ts';
+import { pitrHistoryOf } from '../../../shared/backups/stores/own-sets.ts';
 
 /** The form shows the error where the time is typed. */
 const OF_TIME = { details: { field: 'until' } } as const;
@@ -68,24 +60,11 @@ export interface SavedHistory {
 type MongoHistory = Pick<SavedHistory, 'source' | 'sets' | 'mongo'>;
 type RedisHistory = Omit<SavedHistory, 'mongo' | 'oplogSlices'>;
 
-export async function readRedisHistory(
-  backups: BackupCatalogue,
-  source: string,
-  storeId?: string,
-): Promise<RedisHistory> {
-  const [sets, redisSlices] = await Promise.all([
-    listBackupsInStore(backups, storeId),
-    readRedisSlices(backups.stream, source, storeId),
-  ]);
-  return { source, sets, redisSlices, redis: computeRedisPitrCoverage(redisBaseBackups(sets, source), redisSlices) };
-}
-
 export async function readSavedHistory(backups: BackupCatalogue, source: string): Promise<SavedHistory> {
-  const [history, oplogSlices] = await Promise.all([
-    readRedisHistory(backups, source),
-    readOplogSlices(backups.oplog, source),
-  ]);
-  return { ...history, oplogSlices, mongo: computeOplogCoverage(pitrBaseBackups(history.sets, source), oplogSlices) };
+  const [history, all] = await Promise.all([readRedisHistory(backups, source), backups.oplog.list()]);
+  const { sets, slices } = pitrHistoryOf(history.sets, all, source);
+  const oplogSlices = oplogSlicesOf(slices, source);
+  return { ...history, oplogSlices, mongo: computeOplogCoverage(pitrBaseBackups(sets, source), oplogSlices) };
 }
 
 /** `source`: the connection that saved the history. Throws as `mongoPointIn` does. */

@@ -4,11 +4,12 @@ import type { MongoClient } from 'mongodb';
 import type { Clock } from '../../../shared/clock.ts';
 import { toMongoBaseBackup, computeOplogCoverage } from '../../../shared/backups/coverage.ts';
 import { compareClusterTimes, maxClusterTime } from '../../../shared/backups/moment.ts';
-import type { BackupSet, BackupStoreState } from '../../../shared/model/backup.ts';
+import { type BackupSet, type BackupStoreState, sortBackupsNewestFirst } from '../../../shared/model/backup.ts';
 import type { MongoBaseBackup, OplogCoverage, OplogSlice } from '../../../shared/model/coverage.ts';
 import { discardAs } from '../../../shared/errors/discard.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import type { BackupCatalogue, BackupSetCatalogue } from '../catalogue.ts';
+import { pitrHistoryOf, savingConnectionOf } from '../../../shared/backups/stores/own-sets.ts';
 
 export async function readMongoPitrCoverage(backups: BackupCatalogue, profileId: string): Promise<OplogCoverage> {
   return (await readOplogBackupStatus(backups, profileId)).coverage;
@@ -19,10 +20,10 @@ export async function readMongoPitrCoverage(backups: BackupCatalogue, profileId:
  * asks for may go past it, and its run names what it leaves out.
  */
 export async function readPartialMongoCoverage(backups: BackupCatalogue, profileId: string): Promise<OplogCoverage> {
-  const [sets, slices] = await Promise.all([backups.list(), readOplogSlices(backups.oplog, profileId)]);
+  const { sets, slices } = pitrHistoryOf(...(await Promise.all([backups.list(), backups.oplog.list()])), profileId);
   return computeOplogCoverage(
     pitrBaseBackups(sets, profileId),
-    slices.map((slice) => ({ ...slice, unreplayable: undefined })),
+    oplogSlicesOf(slices, profileId).map((slice) => ({ ...slice, unreplayable: undefined })),
   );
 }
 
@@ -66,8 +67,9 @@ export interface SavedOplogSlice extends OplogSlice {
 }
 
 export async function readOplogBackupStatus(backups: BackupCatalogue, profileId: string): Promise<OplogBackupStatus> {
-  const [sets, { sets: all, stores }] = await Promise.all([backups.list(), backups.oplog.read()]);
-  const saved = oplogSlicesOf(Object.values(all), profileId).toSorted((a, b) => a.finishedMs - b.finishedMs);
+  const [listed, { sets: all, stores }] = await Promise.all([backups.list(), backups.oplog.read()]);
+  const { sets, slices } = pitrHistoryOf(listed, sortBackupsNewestFirst(Object.values(all)), profileId);
+  const saved = oplogSlicesOf(slices, profileId).toSorted((a, b) => a.finishedMs - b.finishedMs);
   return {
     coverage: computeOplogCoverage(pitrBaseBackups(sets, profileId), saved),
     saved,
@@ -84,6 +86,12 @@ export async function readOplogSlices(
   const all = await oplog.list();
   const listed = all.filter(({ copies }) => storeId === undefined || copies.some(({ store }) => store === storeId));
   return oplogSlicesOf(listed, profileId);
+}
+
+/** The slices from which a source is restored, whichever connection to its servers has saved them. */
+export async function readRestorableOplog(oplog: BackupSetCatalogue, source: string): Promise<readonly OplogSlice[]> {
+  const all = await oplog.list();
+  return oplogSlicesOf(all, savingConnectionOf(all, source));
 }
 
 /** A slice that was found damaged is left out, as if it had gone. */

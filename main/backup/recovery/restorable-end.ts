@@ -4,7 +4,7 @@ import type { DatabaseKind } from '../../../shared/backups/annotations.ts';
 import { clusterTimeToMs, maxClusterTime } from '../../../shared/backups/moment.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { readMongoPitrCoverage } from './read-coverage.ts';
-import { readRedisHistory } from './planner.ts';
+import { readRedisHistory } from '../redis/stream/read-stream.ts';
 
 /**
  * `savedMs`: up to when the follower says that it has saved. Returns that, unless the planner cannot reach the newest slice: a slice or a

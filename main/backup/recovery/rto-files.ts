@@ -2,64 +2,99 @@
 // They name no data, and no restore needs them.
 
 import { z } from 'zod';
-import { withRestoreTiming, type RestoreTiming } from '../../../shared/backups/rto/restore-time.ts';
+import { joinRestoreTimings, withRestoreTiming, type RestoreTiming } from '../../../shared/backups/rto/restore-time.ts';
 import type { Clock } from '../../../shared/clock.ts';
-import { discard, discardAs } from '../../../shared/errors/discard.ts';
+import { discardAs } from '../../../shared/errors/discard.ts';
 import { appError } from '../../kit/app-error.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import type { BackupSetCatalogue } from '../catalogue.ts';
-import { readOwnedFile, writeOwnedFile, type OwnedFile } from '../ownership/owned-files.ts';
+import { fileStemsOf, ownFileStem } from '../ownership/owned-files.ts';
 import { nullIfUnmounted } from '../set/errors.ts';
+import {
+  changeJoinedFiles,
+  readJoinedFiles,
+  RECORDS_FOLDER,
+  type JoinedFiles,
+  type JoinedValue,
+} from '../stores/joined/joined-files.ts';
 import type { BackupSetStore } from '../stores/set-store.ts';
 import { inFirstWorkingStore } from '../stores/store-answers.ts';
 
 /** The first store may be the one that is lost, while a restore reads another. */
 const WAIT_MS = 2000;
+const MAX_FILE_BYTES = 64 * 1024;
 
 const Objective = z.object({ objectiveMs: z.number().positive().nullable() });
 const Timings = z.object({
-  timings: z.array(
-    z.object({
-      step: z.string(),
-      work: z.number().positive(),
-      tookMs: z.number().min(0),
-      atMs: z.number(),
-      isStandalone: z.boolean().optional(),
-    }),
-  ),
+  timings: z
+    .array(
+      z.object({
+        step: z.string(),
+        work: z.number().positive(),
+        tookMs: z.number().min(0),
+        atMs: z.number(),
+        isStandalone: z.boolean().optional(),
+      }),
+    )
+    .readonly(),
 });
 
-const fileOf = (kind: 'objective' | 'timings', source: string): OwnedFile => ({ kind: `rto-${kind}`, source });
+type Kind<Value extends object> = Pick<JoinedFiles<Value>, 'schema' | 'join'> & { readonly name: string };
 
-/** Reads the first store that answers. `value` is undefined for a damaged file. */
-async function read<Content>(backups: BackupSetCatalogue, file: OwnedFile, schema: z.ZodType<Content>) {
-  const found = await inFirstWorkingStore(backups, ({ id: storeId }) =>
-    readOwnedFile(backups, { ...file, storeId }),
-  ).catch(nullIfUnmounted);
-  try {
-    return found && { name: found.name, value: schema.parse(JSON.parse(found.content.toString())) };
-  } catch (error) {
-    discard('invalid', error);
-    return { name: found!.name, value: undefined };
-  }
+const OBJECTIVE: Kind<z.infer<typeof Objective>> = {
+  name: 'rto-objective',
+  schema: Objective,
+  // Of two that were set at the same time, the stricter one counts.
+  join: (a, b) => ((a.objectiveMs ?? Infinity) <= (b.objectiveMs ?? Infinity) ? a : b),
+};
+
+const TIMINGS: Kind<{ readonly timings: readonly RestoreTiming[] }> = {
+  name: 'rto-timings',
+  schema: Timings,
+  join: (a, b) => ({ timings: joinRestoreTimings(a.timings, b.timings) }),
+};
+
+function filesOf<Value extends object>({ schema, join }: Kind<Value>, stem: string): JoinedFiles<Value> {
+  return { folder: RECORDS_FOLDER, stem, firstFile: `${stem}.json`, maxBytes: MAX_FILE_BYTES, schema, join };
+}
+
+/** Reads the first store that answers. */
+function read<Value extends object>(
+  backups: BackupSetCatalogue,
+  kind: Kind<Value>,
+  source: string,
+): Promise<JoinedValue<Value> | null> {
+  return inFirstWorkingStore(backups, async ({ objects }) => {
+    const listed = await objects.files(RECORDS_FOLDER);
+    for await (const { stem } of fileStemsOf(backups, kind.name, source)) {
+      const found = await readJoinedFiles(objects, filesOf(kind, stem), listed);
+      if (found.value || found.unread.length > 0) return found;
+    }
+    return null;
+  }).catch(nullIfUnmounted);
 }
 
 /** Throws `damaged`: an RTO must not lapse unnoticed. */
 export async function readRtoTarget(backups: BackupSetCatalogue, profileId: string): Promise<number | null> {
-  const found = await read(backups, fileOf('objective', profileId), Objective);
-  if (found && !found.value) throw appError('damaged', 'continuous.rto-damaged', { name: found.name });
-  return found?.value?.objectiveMs ?? null;
+  const { value, unread: [name] = [] } = (await read(backups, OBJECTIVE, profileId)) ?? {};
+  if (name !== undefined) throw appError('damaged', 'continuous.rto-damaged', { name });
+  return value?.objectiveMs ?? null;
 }
 
-/** The first store must take it, because its file counts whenever it can be read. */
+function writeObjective(backups: BackupSetCatalogue, profileId: string, objectiveMs: number | null, storeId: string) {
+  return backups.reach(storeId, async ({ objects }) => {
+    const files = filesOf(OBJECTIVE, await ownFileStem(backups, OBJECTIVE.name, profileId));
+    await changeJoinedFiles(objects, files, () => ({ objectiveMs }));
+  });
+}
+
+/** The first store must take it, because its files count whenever they can be read. */
 export async function writeRtoTarget(
   backups: BackupSetCatalogue,
   profileId: string,
   objectiveMs: number | null,
 ): Promise<void> {
-  await backups.reach(backups.storeIds[0]!, () =>
-    writeOwnedFile(backups, fileOf('objective', profileId), { objectiveMs }),
-  );
+  await writeObjective(backups, profileId, objectiveMs, backups.storeIds[0]!);
   await copyRtoTarget(backups, profileId, objectiveMs);
 }
 
@@ -69,11 +104,8 @@ export async function copyRtoTarget(
   profileId: string,
   objectiveMs: number | null,
 ): Promise<boolean> {
-  const write = (storeId: string) =>
-    backups.reach(storeId, () =>
-      writeOwnedFile(backups, { ...fileOf('objective', profileId), storeId }, { objectiveMs }),
-    );
-  return (await Promise.allSettled(backups.storeIds.slice(1).map(write))).every(({ status }) => status === 'fulfilled');
+  const writes = backups.storeIds.slice(1).map((storeId) => writeObjective(backups, profileId, objectiveMs, storeId));
+  return (await Promise.allSettled(writes)).every(({ status }) => status === 'fulfilled');
 }
 
 /** A damaged file counts as none, because the next restore replaces it. */
@@ -81,7 +113,7 @@ export async function readRestoreTimings(
   backups: BackupSetCatalogue,
   profileId: string,
 ): Promise<readonly RestoreTiming[]> {
-  return (await read(backups, fileOf('timings', profileId), Timings))?.value?.timings ?? [];
+  return (await read(backups, TIMINGS, profileId))?.value?.timings ?? [];
 }
 
 export async function addRestoreTiming(
@@ -89,11 +121,15 @@ export async function addRestoreTiming(
   profileId: string,
   timing: RestoreTiming,
 ): Promise<void> {
-  const timings = withRestoreTiming(await readRestoreTimings(backups, profileId), timing);
-  const write = async ({ id: storeId, objects }: BackupSetStore): Promise<void> => {
+  // A new store, or a new deployment, starts with the timings that have counted so far.
+  const known = await readRestoreTimings(backups, profileId);
+  const write = async ({ objects }: BackupSetStore): Promise<void> => {
     // Writing would create the folder of a store whose disk is not mounted.
-    if (objects.isRemote || (await objects.folders()).length > 0)
-      await writeOwnedFile(backups, { ...fileOf('timings', profileId), storeId }, { timings });
+    if (!objects.isRemote && (await objects.folders()).length === 0) return;
+    const files = filesOf(TIMINGS, await ownFileStem(backups, TIMINGS.name, profileId));
+    await changeJoinedFiles(objects, files, (before) => ({
+      timings: withRestoreTiming(joinRestoreTimings(known, before?.timings ?? []), timing),
+    }));
   };
   await Promise.allSettled(backups.storeIds.map((storeId) => backups.reach(storeId, write)));
 }

@@ -21,8 +21,9 @@ import type { Profile } from '../../../shared/model/profile.ts';
 import type { WriteActivity } from '../../../shared/timeline/activity.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { readMongoPitrCoverage } from './read-coverage.ts';
-import { readRedisPitrCoverage, readRedisSlices } from '../redis/stream/read-stream.ts';
+import { readRedisPitrCoverage, readRestorableStream } from '../redis/stream/read-stream.ts';
 import { readRtoTarget, readRestoreTimings } from './rto-files.ts';
+import { countsFor } from '../../../shared/backups/stores/own-sets.ts';
 
 /** The rate of writes is that of this period. */
 const RECENT_MS = 5 * 60_000;
@@ -52,7 +53,7 @@ export async function readPitrHistory(
   const { reaches } = await readRedisPitrCoverage(backups, profileId);
   const pieces = reaches.flatMap(({ shards }) => shards.flatMap((shard) => shard.pieces));
   const used = new Set(pieces.map(({ sliceId }) => sliceId));
-  const slices = await readRedisSlices(backups.stream, profileId);
+  const slices = await readRestorableStream(backups.stream, profileId);
   const reach = reaches.at(-1);
   return {
     activities: slices.filter(({ id }) => used.has(id)).map(({ activity }) => activity),
@@ -77,7 +78,7 @@ export async function readRtoForecast(backups: BackupCatalogue, profile: Profile
     readRestoreTimings(backups, profile.id),
   ]);
   if (timings.length === 0) return { objectiveMs, sides: null };
-  const sets = (await backups.list()).filter((set) => set.profileId === profile.id && set.verified?.ok !== false);
+  const sets = (await backups.list()).filter((set) => countsFor(set, profile.id) && set.verified?.ok !== false);
   const saved = profileDatabaseKinds(profile).filter((side) => sets.some((set) => isBackupOf(set, side)));
   const sides = await Promise.all(
     saved.map(async (side) => forecastOf(side, sets, await readPitrHistory(backups, profile.id, side), timings)),

@@ -12,7 +12,11 @@ import { mapConcurrently } from '../../kit/at-once.ts';
 import { damaged } from '../../kit/damage.ts';
 import { ListingCache, type ListingCacheFile } from '../stores/listing-cache.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
-import { addVerification, readStoredVerification, verificationFilesAmong } from '../stores/verification-files.ts';
+import {
+  addVerification,
+  readStoredVerification,
+  verificationFilesAmong,
+} from '../stores/joined/verification-files.ts';
 import { isS3ObjectArchived } from '../stores/bucket/s3-errors.ts';
 import type { BackupSetStore, BackupStoreTransfer, StoredBackup, BackupStoreListing } from '../stores/set-store.ts';
 import { isBucketFailure, readFailureReason, toBackupStoreError } from './errors.ts';

@@ -1,11 +1,9 @@
 // What was learnt about a set after it was written: whether it verified, whether a restore compared equal, what the last drill found. It
-// lies beside the manifest (stores/verification-files.ts). Losing it loses no data. Pure.
+// lies beside the manifest (stores/joined/verification-files.ts). Losing it loses no data. Pure.
 
 import { z } from 'zod';
 import { DATABASE_KINDS } from '../../../shared/backups/annotations.ts';
 import { joinStoreHoles } from '../../../shared/backups/stores/holes.ts';
-import { discard } from '../../../shared/errors/discard.ts';
-import { textHasNewerFormatVersion } from '../../kit/files/stored-version.ts';
 
 /** Counts until the first result is added. A backup arrives in a bucket with it, and earlier releases kept all results in it. */
 export const FIRST_VERIFICATION_FILE = 'verification.json';
@@ -23,7 +21,7 @@ const ReplayVerdict = z.object({
   runId: z.string(),
 });
 
-const BackupVerification = z.object({
+export const BackupVerification = z.object({
   verified: z
     .object({
       atMs: z.number(),
@@ -84,24 +82,9 @@ const VERSION = 1;
 
 export const EMPTY_BACKUP_VERIFICATION: BackupVerification = { verified: null, proven: null, drill: null };
 
-const VerificationFile = BackupVerification.extend({ replaces: z.array(z.string()).default([]) });
-
-/** Null for the file of a newer version. A damaged file is empty. */
-export function parseVerificationFile(
-  content: string,
-): { readonly verification: BackupVerification; readonly replaces: readonly string[] } | null {
-  if (textHasNewerFormatVersion(VERSION, content)) return null;
-  try {
-    const { replaces, ...verification } = VerificationFile.parse(JSON.parse(content));
-    return { verification, replaces };
-  } catch (error) {
-    discard('unknown', error);
-    return { verification: EMPTY_BACKUP_VERIFICATION, replaces: [] };
-  }
-}
-
-export function serialiseBackupVerification(verification: BackupVerification, replaces?: readonly string[]): string {
-  return `${JSON.stringify({ version: VERSION, replaces, ...verification }, null, 1)}\n`;
+/** The content of {@link FIRST_VERIFICATION_FILE}. */
+export function serialiseBackupVerification(verification: BackupVerification): string {
+  return `${JSON.stringify({ version: VERSION, ...verification }, null, 1)}\n`;
 }
 
 interface Result {

@@ -10,6 +10,7 @@ import { isRescueBackup, type BackupSet, standsInForWhole } from '../../../share
 import type { OwnershipVerdict } from '../ownership/decide.ts';
 import type { Manifest } from '../set/manifest.ts';
 import { someOf } from '../../../shared/text.ts';
+import { countsFor } from '../../../shared/backups/stores/own-sets.ts';
 
 const NEWEST = 'newest';
 
@@ -20,7 +21,7 @@ export async function resolveBackupId(
 ): Promise<string> {
   if (wanted !== NEWEST) return wanted;
   const sets = await backups.list();
-  const own = sets.filter((each) => each.profileId === profile.id);
+  const own = sets.filter((each) => countsFor(each, profile.id));
   if (own.length === 0) throw noOwnBackupError(sets);
   const set = own.find(standsInForWhole);
   if (!set) throw onlyPartialBackupsError(own[0]!);

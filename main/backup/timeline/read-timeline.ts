@@ -28,13 +28,14 @@ import {
 } from '../../../shared/timeline/marks.ts';
 import { timelineColumnIndexes, timelineWriteRates } from '../../../shared/timeline/rates.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
-import { readOplogSlices } from '../recovery/read-coverage.ts';
+import { readRestorableOplog } from '../recovery/read-coverage.ts';
 import { createOfferMaker } from '../recovery/offers/offers.ts';
 import { readSavedHistory } from '../recovery/planner.ts';
-import { readRedisSlices } from '../redis/stream/read-stream.ts';
+import { readRestorableStream } from '../redis/stream/read-stream.ts';
 import { createMarkEventReader, RECENT_MS } from './mark-events.ts';
 import { buildOplogSliceChains } from '../../../shared/backups/branches.ts';
 import { mongoTimelineCoverage, redisTimelineCoverage, replayProofSpans } from '../../../shared/timeline/lanes.ts';
+import { countsFor } from '../../../shared/backups/stores/own-sets.ts';
 
 const MOST_LISTED = 100;
 const PATIENCE_MS = 2000;
@@ -83,7 +84,7 @@ export function createBackupTimelineReader({
   const read = async (backups: BackupCatalogue, asked: Asked): Promise<BackupTimeline> => {
     const { profileId, lengthMs, toMs = clock.now(), patienceMs = PATIENCE_MS, harmless } = asked;
     const history = await readSavedHistory(backups, profileId);
-    const sets = history.sets.filter((set) => set.profileId === profileId);
+    const sets = history.sets.filter((set) => countsFor(set, profileId));
     const branches = Map.groupBy(buildOplogSliceChains(history.oplogSlices), ({ branch }) => branch);
     const byBranch = new Map(
       [...branches].map(([branch, chains]) => [branch, distinctSlices(chains.flatMap((chain) => chain.slices))]),
@@ -168,8 +169,8 @@ export async function readRecentLosses(
   const mayBeLoss = ({ kind, toMs }: DestructiveWriteMark): boolean =>
     LOSSES.includes(kind) && toMs >= nowMs - RECENT_MS;
   const slices = await Promise.all([
-    readOplogSlices(backups.oplog, profileId),
-    readRedisSlices(backups.stream, profileId),
+    readRestorableOplog(backups.oplog, profileId),
+    readRestorableStream(backups.stream, profileId),
   ]);
   if (!slices.flat().some(({ activity }) => activity?.marks.some(mayBeLoss))) return { losses: [], unread: 0 };
   const { marks } = await read(backups, { profileId, lengthMs: RECENT_MS, harmless });

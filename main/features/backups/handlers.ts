@@ -18,6 +18,7 @@ import { appError, errorPart } from '../../kit/app-error.ts';
 import { redisTimelineCoverage } from '../../../shared/timeline/lanes.ts';
 import { profileDatabaseKinds } from '../../../shared/backups/rpo.ts';
 import type { Services } from '../feature.ts';
+import { countsFor } from '../../../shared/backups/stores/own-sets.ts';
 
 export type BackupsServices = Services<'clock' | 'lifetime' | 'operator' | 'audit' | 'keyRing' | 'fleet'>;
 
@@ -82,7 +83,7 @@ export function backupsHandlers(engine: BackupsServices): Handlers<typeof backup
       const { backups } = await fleet.storesOf(profileId);
       const set = await backups.open(setId === 'newest' ? await newestRedisBackupId(backups, profileId) : setId);
       const { id, startedMs: atMs } = set.manifest;
-      const from = (await backups.list()).find((each) => each.id === id && each.profileId !== profileId)?.profileId;
+      const from = (await backups.list()).find((each) => each.id === id && !countsFor(each, profileId))?.profileId;
       const compare = await prepareRedisUserComparison(set);
       const changedUsers = await compare({ mongo: null, redis: fleet.sessionOf(profileId)?.redis ?? null });
       return (await readBackedUpRedisSettings(set)).map((node) => ({
@@ -100,7 +101,7 @@ export function backupsHandlers(engine: BackupsServices): Handlers<typeof backup
 async function newestRedisBackupId(backups: BackupCatalogue, profileId: string): Promise<string> {
   const all = (await backups.list()).filter(({ redis, isAdopted }) => redis !== null && !isAdopted);
   const sources = new Set(all.map((set) => set.profileId));
-  const newest = sources.size === 1 ? all[0] : all.find((set) => set.profileId === profileId);
+  const newest = sources.size === 1 ? all[0] : all.find((set) => countsFor(set, profileId));
   if (newest) return newest.id;
   throw appError('not_found', sources.size > 1 ? 'backups.newest-of-several' : 'backup.profile-no-backup-set-yet');
 }

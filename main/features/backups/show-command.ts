@@ -17,6 +17,7 @@ import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { runbookCommand } from '../../../shared/writers/marsad-command.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import { countsFor } from '../../../shared/backups/stores/own-sets.ts';
 
 const t = terminalWords(en, ar);
 
@@ -29,8 +30,8 @@ export function registerShow(backups: Command): void {
         const { profile } = await connectProfile(session);
         const isRead = ({ stores }: BackupsState): boolean => Object.keys(stores).length >= profile.stores.length;
         const state = await awaitStreamState(session, 'backups.watch', { profileId: profile.id }, isRead);
-        const named = withRescueBackups(state).filter(({ id, profileId }) =>
-          wanted === 'newest' ? profileId === profile.id : id === wanted,
+        const named = withRescueBackups(state).filter((set) =>
+          wanted === 'newest' ? countsFor(set, profile.id) : set.id === wanted,
         );
         // The row of a partial backup says what it lacks, so one is shown where there is no other.
         const set = named.find(standsInForWhole) ?? named[0];

@@ -32,6 +32,7 @@ import type { UnreadServer } from '../../../shared/errors/evidence.ts';
 import { databaseKeyCountsOfNodes } from '../redis-insight/databases.ts';
 import { queryEachRedisNode, type NodeReply } from '../redis-insight/each-node.ts';
 import { parseClientList } from '../../servers/redis/traffic/client-list.ts';
+import { countsFor } from '../../../shared/backups/stores/own-sets.ts';
 
 /** An operator waits for the answer, so it takes no longer than this. */
 const LONGEST_MS = 4_000;
@@ -112,7 +113,7 @@ export async function readCacheReport(
 async function newestRedisBackup({ backups, profile }: Session): Promise<string | null> {
   if (profile.stores.length === 0) return null;
   const own = Object.values((await backups.read()).sets).filter(
-    (set) => set.redis !== null && set.profileId === profile.id,
+    (set) => set.redis !== null && countsFor(set, profile.id),
   );
   return own.toSorted((a, b) => b.finishedMs - a.finishedMs)[0]?.id ?? null;
 }

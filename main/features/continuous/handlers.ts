@@ -53,11 +53,17 @@ export function continuousBackupHandlers(engine: ContinuousServices): Handlers<t
     return databases;
   }
 
+  /** The switch of one connection turns no other's on or off. */
+  async function ownHeartbeat(profileId: string): Promise<BackupHeartbeat | null> {
+    const found = await readNewestBackupHeartbeat((await fleet.storesOf(profileId)).backups, profileId, clock);
+    return found?.isOfOtherConnection ? null : found;
+  }
+
   /** The board of every console warns from now on, also while none saves; or no longer. */
   async function announce(profileId: string, enabled: boolean): Promise<void> {
     const databases = enabled ? await databasesToSave(profileId) : profileDatabaseKinds(fleet.profile(profileId));
     const { backups } = await fleet.storesOf(profileId);
-    const heartbeat = await readNewestBackupHeartbeat(backups, profileId, clock).catch(discardAs('unknown'));
+    const heartbeat = await ownHeartbeat(profileId).catch(discardAs('unknown'));
     if (heartbeat !== undefined && (heartbeat?.on ?? false) === enabled) return;
     const next = enabledBackupHeartbeat(heartbeat ?? null, databases, clock.now());
     await inFirstWorkingStore(backups, ({ id }) =>
@@ -71,10 +77,8 @@ export function continuousBackupHandlers(engine: ContinuousServices): Handlers<t
    * go on.
    */
   async function untilLeaseIsGivenBack(profileId: string): Promise<void> {
-    const { backups } = await fleet.storesOf(profileId);
     async function isFree(): Promise<boolean> {
-      const holder = (await readNewestBackupHeartbeat(backups, profileId, clock).catch(discardAs('unknown', null)))
-        ?.holder;
+      const holder = (await ownHeartbeat(profileId).catch(discardAs('unknown', null)))?.holder;
       return !holder || holder.host !== machineName() || holder.pid === process.pid || !mayProcessBeAlive(holder);
     }
     await waitUntil(isFree, { clock, pauseMs: 200, withinMs: GIVING_BACK_TIMEOUT_MS });

@@ -1,7 +1,7 @@
 // The source of a refresh with `until`: a backup of that connection on scratch servers. Nothing here reaches the connection's own servers.
 
 import type { DatabaseKind } from '../../../shared/backups/annotations.ts';
-import { resolveSourceName } from '../../../shared/backups/stores/own-sets.ts';
+import { countsFor, resolveSourceName } from '../../../shared/backups/stores/own-sets.ts';
 import { someOf, wordingToText } from '../../../shared/text.ts';
 import type { BackupCatalogue } from '../../backup/catalogue.ts';
 import { openScratchCopy, planScratchCopy, type ScratchCopyPlan } from '../../backup/drill.ts';
@@ -91,7 +91,7 @@ function readingFrom<Context extends RunbookContext>(
 async function backupsOf(backups: BackupCatalogue, from: string) {
   const sets = await backups.list();
   const source = resolveSourceName(from, sets);
-  return sets.filter(({ profileId }) => profileId === source);
+  return sets.filter((set) => countsFor(set, source));
 }
 
 /** A store that cannot be read lists no backups, so its failure is the cause. */

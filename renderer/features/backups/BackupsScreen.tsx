@@ -27,7 +27,7 @@ import { hasUnreadStore } from '../../../shared/views/backups.ts';
 import en from './en.json';
 import { OtherConnectionBackupsPanel } from './OtherConnectionBackupsPanel.tsx';
 import { EditConnectionButton, FirstStore } from '../profiles/first-store/FirstStore.tsx';
-import { isKnownOwn } from '../../../shared/backups/stores/own-sets.ts';
+import { countsFor, isKnownOwn } from '../../../shared/backups/stores/own-sets.ts';
 import { OwnershipQuestions } from './OwnershipQuestions.tsx';
 
 export function BackupsScreen() {
@@ -79,7 +79,7 @@ function Backups({ state }: { readonly state: BackupsState }) {
   const rescued = sortBackupsNewestFirst(Object.values(state.rescued ?? {}));
   const retention = useBackupRetention(sets);
   const profileId = useShownProfileId();
-  const ownSets = sets.filter((set) => set.profileId === profileId);
+  const ownSets = sets.filter((set) => countsFor(set, profileId));
   const hasOwn = ownSets.some(isKnownOwn);
   const asked = parameters['set'];
   const selected =

@@ -1,7 +1,7 @@
 // What the stores hold of other deployments, with the way to restore it into this one. Shown only while there is something.
 
 import { useState } from 'react';
-import { isKnownOwn } from '../../../shared/backups/stores/own-sets.ts';
+import { countsFor, isKnownOwn } from '../../../shared/backups/stores/own-sets.ts';
 import { describeBackedUpUsers } from '../../../shared/backups/users/backed-up-users.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { BackedUpDeployment, RecoveryChoice } from '../../../shared/model/timeline.ts';
@@ -28,8 +28,9 @@ export function OtherConnectionBackupsPanel({ sets }: { readonly sets: readonly 
   const say = useViewWords();
   const profileId = useShownProfileId();
   // Backups in doubt may be listed under this connection's id. Until it has one of its own, they are what can be recovered.
-  const hasOwn = sets.some((set) => set.profileId === profileId && isKnownOwn(set));
-  const isForeign = (source: string): boolean => source !== profileId || !hasOwn;
+  const hasOwn = sets.some((set) => countsFor(set, profileId) && isKnownOwn(set));
+  const isForeign = (source: string): boolean =>
+    !hasOwn || !sets.some((set) => set.profileId === source && countsFor(set, profileId));
   const foreign = sets.filter((set) => isForeign(set.profileId)).map(({ id }) => id);
   const [importedKeys, setImportedKeys] = useState(0);
   const all = usePolledQuery(foreign.length === 0 ? null : profileId, [importedKeys, ...foreign].join(' '), (signal) =>

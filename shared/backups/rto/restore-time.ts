@@ -128,6 +128,12 @@ export function withRestoreTiming(timings: readonly RestoreTiming[], added: Rest
   return [...timings.filter((each) => !isAlike(each)), ...larger.slice(0, 1), ...newest];
 }
 
+/** Joins the timings that two consoles have noted without knowing of each other. */
+export function joinRestoreTimings(a: readonly RestoreTiming[], b: readonly RestoreTiming[]): readonly RestoreTiming[] {
+  const all = new Map([...a, ...b].map((each) => [`${each.step} ${each.atMs} ${each.work} ${each.tookMs}`, each]));
+  return [...all.values()].sort((one, other) => one.atMs - other.atMs).reduce(withRestoreTiming, []);
+}
+
 export const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
 
 /** Rounds up to the second, or from ten minutes on to the minute. */

@@ -15,9 +15,30 @@ export const isBackupOfDeployment = ({ ownership }: WithOwnership): boolean =>
 
 export const isKnownOwn = ({ ownership }: WithOwnership): boolean => ownership === 'own';
 
-/** A restore of `newest` uses only the backups that its own connection took, so those of another connection to these servers must pass no check. */
+/** Whoever reads or counts backups selects by this. Whoever adds to a chain of slices, or deletes by a policy, compares the `profileId`. */
+export const countsFor = (set: Pick<BackupSet, 'profileId' | 'sharedWith'>, source: string): boolean =>
+  set.profileId === source || set.sharedWith === source;
+
+/** A connection to only one of the databases takes backups that `newest` does not use, so they must pass no check. */
 export function withoutOtherConnections(sets: readonly BackupSet[], profileId: string): readonly BackupSet[] {
-  return sets.filter((set) => set.profileId === profileId || !isKnownOwn(set));
+  return sets.filter((set) => countsFor(set, profileId) || !isKnownOwn(set));
+}
+
+/**
+ * The connection whose slices lead to a time. Each connection saves a chain of its own, and two chains are never mixed, so another one's
+ * counts only for a source that has none. `slices`: newest first.
+ */
+export function savingConnectionOf(slices: readonly BackupSet[], source: string): string {
+  if (slices.some(({ profileId }) => profileId === source)) return source;
+  return slices.find((slice) => countsFor(slice, source))?.profileId ?? source;
+}
+
+/** The full backups and the slices from which a source is restored to a time, all under its `profileId`. `slices`: newest first. */
+export function pitrHistoryOf(sets: readonly BackupSet[], slices: readonly BackupSet[], source: string) {
+  const saver = savingConnectionOf(slices, source);
+  const listed = (all: readonly BackupSet[], names: readonly string[]): readonly BackupSet[] =>
+    all.flatMap((each) => (names.includes(each.profileId) ? { ...each, profileId: source } : []));
+  return { sets: listed(sets, [source, saver]), slices: listed(slices, [saver]) };
 }
 
 /** True until somebody has run `backup.claim` for it. */

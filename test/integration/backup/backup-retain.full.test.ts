@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import { createS3Store } from '../../../main/backup/stores/bucket/s3-store.ts';
-import { writeBackupVerification } from '../../../main/backup/stores/verification-files.ts';
+import { writeBackupVerification } from '../../../main/backup/stores/joined/verification-files.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { say } from '../../../shared/text.ts';
 import { backupRetentionRunbook } from '../../../main/runbooks/backup/retain/retain.ts';

@@ -44,7 +44,7 @@ test('a restore gives the estimate, and continuous backup keeps the RTO or says 
   assert.equal((await rto()).state, 'not-set');
 
   // As if that replay had taken ten hours.
-  const file = globSync(join(store, 'rto-timings-*.json'))[0]!;
+  const file = globSync(join(store, 'records', 'rto-timings-*.json'))[0]!;
   const { timings } = JSON.parse(await readFile(file, 'utf8')) as { timings: RestoreTiming[] };
   const slow = timings.map((each) => (each.step === 'mongo-replay' ? { ...each, tookMs: 10 * HOUR_MS } : each));
   await writeFile(file, JSON.stringify({ timings: slow }));
@@ -76,7 +76,7 @@ test('a restore gives the estimate, and continuous backup keeps the RTO or says 
     intervalMs: 500,
   });
 
-  await writeFile(globSync(join(store, 'rto-objective-*.json'))[0]!, '{');
+  await writeFile(globSync(join(store, 'records', 'rto-objective-*.json'))[0]!, '{');
   await assert.rejects(rto(), { code: 'damaged' });
   assert.equal((await setRto(null)).state, 'not-set');
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test, after, mock } from 'node:test';
 import { Redis } from 'ioredis';
 import { serialiseManifest, readManifestJson } from '../../../main/backup/set/manifest-text.ts';
-import { readBackupVerification } from '../../../main/backup/stores/verification-files.ts';
+import { readBackupVerification } from '../../../main/backup/stores/joined/verification-files.ts';
 import { createRunbookLibrary, type StepContext } from '../../../main/runbooks/engine/runbook.ts';
 import { backupDrillRunbook } from '../../../main/runbooks/backup/drill/drill.ts';
 import { backupRestoreRunbook } from '../../../main/runbooks/backup/restore/restore.ts';

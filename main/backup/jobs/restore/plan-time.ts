@@ -12,7 +12,7 @@ import { discardAs } from '../../../../shared/errors/discard.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { replayProofSpans } from '../../../../shared/timeline/lanes.ts';
 import { generalWarning, lossWarning } from '../../../steps/make-steps.ts';
-import { readOplogSlices } from '../../recovery/read-coverage.ts';
+import { readRestorableOplog } from '../../recovery/read-coverage.ts';
 import { planRedisPitr, planMongoPitr } from '../../recovery/planner.ts';
 import type { RedisRestoreOptions, RestorePlanData } from '../../restore/plan/choice.ts';
 import type { RestoreParameters } from '../../restore/plan/parameters.ts';
@@ -31,6 +31,7 @@ import { withRestoreOutcomeSummary } from './forecast/outcome.ts';
 import { planRestoreFromBackup, definitionLabelsOf, restoreWayBack } from './plan.ts';
 import { runningWrites, runningWriteText, writesTo } from '../../../steps/running-writes.ts';
 import type { RestoreWords } from '../word-keys.ts';
+import { countsFor } from '../../../../shared/backups/stores/own-sets.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -76,7 +77,7 @@ async function unreplayableCommands(
   if (!mongo?.replay?.slices.length) return [];
   const { after, upTo, slices } = mongo.replay;
   const planned = new Set(slices.map(({ id }) => id));
-  const stop = (await readOplogSlices(backups.oplog, source))
+  const stop = (await readRestorableOplog(backups.oplog, source))
     .flatMap(({ id, unreplayable = [] }) => (planned.has(id) ? unreplayable : []))
     .findLast(({ before, last }) => compareClusterTimes(after, last) < 0 && compareClusterTimes(before, upTo) < 0);
   return stop ? [text('warning.unreplayable', { until: stop.before })] : [];
@@ -90,7 +91,7 @@ async function failedProofs(
 ): Promise<readonly Text[]> {
   const times = { mongo: mongo?.replay && clusterTimeToMs(mongo.replay.upTo), redis: redis?.time?.atMs };
   if ((times.mongo ?? times.redis) === undefined) return [];
-  const sets = (await backups.list()).filter(({ profileId }) => profileId === source);
+  const sets = (await backups.list()).filter((set) => countsFor(set, source));
   const hasFailed = (side: DatabaseKind, atMs = -1): boolean =>
     replayProofSpans(sets, side).some(
       ({ outcome, fromMs, toMs }) => outcome === 'failed' && fromMs <= atMs && atMs <= toMs,

@@ -236,13 +236,13 @@ function redisLeft({ redis }: Manifest): Text {
 async function warnings(context: JobContext, manifest: Manifest, data: RestorePlanData): Promise<readonly Text[]> {
   const { profile, redis } = context;
   const { mongo } = manifest;
-  const { profileId, ownership } = await ownershipOfManifest(context.backups, manifest);
+  const { profileId, ownership, sharedWith } = await ownershipOfManifest(context.backups, manifest);
   const signsIn = (profile.mongo?.username ?? profile.mongo?.signIn) !== undefined;
   const hasKeysWithTtl = manifest.redis?.shards.some(({ keysWithTtl }) => keysWithTtl > 0);
   // A check reads it again, and says the same.
   const nodes = data.redis && redis ? await readPersistenceModes(redis).catch(discardAs('tried-again', [])) : [];
   return [
-    ...([profile.id, rescueOwnerOf(profile.id)].includes(profileId)
+    ...([profile.id, rescueOwnerOf(profile.id)].includes(sharedWith ?? profileId)
       ? []
       : [text('warning.otherProfile', { profileId })]),
     ...(ownership === 'presumed' ? [lossWarning(text('warning.presumed'))] : []),

@@ -5,7 +5,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { discardAs } from '../../../../shared/errors/discard.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { backupFilesInFolder } from '../../set/set-files.ts';
-import { readBackupVerification } from '../../stores/verification-files.ts';
+import { readBackupVerification } from '../../stores/joined/verification-files.ts';
 import { resolveBackupId } from '../../stores/planned-copy.ts';
 import type { BackupSetStore } from '../../stores/set-store.ts';
 import { backupFileFault } from '../../verify/verify-set.ts';

@@ -9,7 +9,7 @@ import { backupSizeBytes } from '../../set/manifest-figures.ts';
 import { backupHeaderOf } from '../../set/open-set.ts';
 import { listPartialBackups } from '../../set/set-folder.ts';
 import type { BackupVerification } from '../../set/verification.ts';
-import { writeBackupVerification } from '../../stores/verification-files.ts';
+import { writeBackupVerification } from '../../stores/joined/verification-files.ts';
 import type { BackupSetStore } from '../../stores/set-store.ts';
 import { damagedBackupError } from '../../verify/verify-set.ts';
 import { backupThreadPriority } from '../../workers/thread-priority.ts';

@@ -2,7 +2,7 @@
 
 import type { OplogSlice } from '../../../../shared/model/coverage.ts';
 import type { BackupSetCatalogue } from '../../catalogue.ts';
-import { readOplogSlices } from '../../recovery/read-coverage.ts';
+import { readRestorableOplog } from '../../recovery/read-coverage.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { buildOplogSliceChains, mergedSlicesCovering } from '../../../../shared/backups/branches.ts';
 
@@ -28,7 +28,7 @@ export async function openOplogSlice(source: OplogSliceSource, planned: PlannedO
   const { id, after, upTo, branch, sharedUpTo } = planned;
   const replacement = async (): Promise<OpenOplogSlice | null> => {
     oplog.expire();
-    const slices = await readOplogSlices(oplog, profileId);
+    const slices = await readRestorableOplog(oplog, profileId);
     if (slices.some((slice) => slice.id === id)) return null;
     const chains = buildOplogSliceChains(slices).filter((chain) => (branch ?? chain.branch) === chain.branch);
     const [merged] = mergedSlicesCovering(

@@ -5,7 +5,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { readReplicatedCommands } from '../decoder/command-reader.ts';
 import type { RestoredKeysComparison, KeyDifference } from './compare-keys.ts';
 import { printableKeyName } from '../../../servers/redis/keys/key-name.ts';
-import { readRedisSlices } from '../stream/read-stream.ts';
+import { readRestorableStream } from '../stream/read-stream.ts';
 import type { RecoveryContext } from '../../context.ts';
 import { CONTINUOUS_BACKUP_WAIT_MS, waitForContinuousBackup } from '../../recovery/until-saved.ts';
 import { isContinuousBackupOn } from '../../continuous/heartbeat.ts';
@@ -47,7 +47,7 @@ async function readWritten(
   sinceMs: number,
 ): Promise<ReadonlySet<KeyDifference>> {
   const { backups, profile, clock, signal } = context;
-  const slices = () => readRedisSlices(backups.stream, profile.id);
+  const slices = () => readRestorableStream(backups.stream, profile.id);
   backups.stream.expire();
   const isOn = await isContinuousBackupOn(context, profile.id);
   // The restore's own writes may keep the saving busy.

@@ -15,6 +15,7 @@ import type { BackupCatalogue, BackupSetCatalogue, BackupReadOptions } from '../
 import { readBackupFile } from '../../set/read-file.ts';
 import { ReplicationFrameReader, type ReplicationFrame } from './frames.ts';
 import { isSameReplicationStream } from '../../../../shared/backups/stream-runs.ts';
+import { pitrHistoryOf, savingConnectionOf } from '../../../../shared/backups/stores/own-sets.ts';
 
 /** Only of this profile, because others may use the same store. Oldest first, and none that was found damaged. `storeId`: only slices in that store. */
 export async function readRedisSlices(
@@ -22,7 +23,20 @@ export async function readRedisSlices(
   profileId: string,
   storeId?: string,
 ): Promise<readonly ReplStreamSlice[]> {
-  return (await listBackupsInStore(stream, storeId))
+  return redisSlicesOf(await listBackupsInStore(stream, storeId), profileId, storeId);
+}
+
+/** The slices from which a source is restored, whichever connection to its servers has saved them. */
+export async function readRestorableStream(
+  stream: BackupSetCatalogue,
+  source: string,
+): Promise<readonly ReplStreamSlice[]> {
+  const all = await stream.list();
+  return redisSlicesOf(all, savingConnectionOf(all, source));
+}
+
+function redisSlicesOf(all: readonly BackupSet[], profileId: string, storeId?: string): readonly ReplStreamSlice[] {
+  return all
     .filter((slice) => (slice.copies.find(({ store }) => store === storeId) ?? slice).verified?.ok !== false)
     .flatMap(({ id, sizeBytes, stream: header, profileId: of }) =>
       header && of === profileId ? [{ id, sizeBytes, ...header }] : [],
@@ -38,17 +52,28 @@ export async function listBackupsInStore(
   return all.filter(({ copies }) => !storeId || copies.some(({ store }) => store === storeId));
 }
 
-/** `storeId`: what can be restored from that store alone. */
+/** `storeId`: what can be restored from that store alone. Its `sets` are those of all connections. */
+export async function readRedisHistory(backups: BackupCatalogue, source: string, storeId?: string) {
+  const [sets, all] = await Promise.all([
+    listBackupsInStore(backups, storeId),
+    listBackupsInStore(backups.stream, storeId),
+  ]);
+  const own = pitrHistoryOf(sets, all, source);
+  const redisSlices = redisSlicesOf(own.slices, source, storeId);
+  return {
+    source,
+    sets,
+    redisSlices,
+    redis: computeRedisPitrCoverage(redisBaseBackups(own.sets, source), redisSlices),
+  };
+}
+
 export async function readRedisPitrCoverage(
   backups: BackupCatalogue,
   profileId: string,
   storeId?: string,
 ): Promise<RedisPitrCoverage> {
-  const [sets, slices] = await Promise.all([
-    listBackupsInStore(backups, storeId),
-    readRedisSlices(backups.stream, profileId, storeId),
-  ]);
-  return computeRedisPitrCoverage(redisBaseBackups(sets, profileId), slices);
+  return (await readRedisHistory(backups, profileId, storeId)).redis;
 }
 
 /**

@@ -10,6 +10,7 @@ import { planMongoPitr } from '../../recovery/planner.ts';
 import type { CollectionPatterns, RestorePlanData } from './choice.ts';
 import type { MongoTime } from './request.ts';
 import { ownershipOfManifest } from '../../stores/planned-copy.ts';
+import { countsFor } from '../../../../shared/backups/stores/own-sets.ts';
 
 export type PlannedOplogReplay = NonNullable<NonNullable<RestorePlanData['mongo']>['replay']>;
 
@@ -31,12 +32,12 @@ export async function planOplogReplay(
   if (ofDump && !splitCommaList(collections ?? '').every((pattern) => WHOLE_DATABASES.test(pattern)))
     throw appError('bad_request', 'backup.with-oplog-dump-whole-databases', {}, { details: { field: 'collections' } });
   if (ofDump) return replayOfDump(ofDump, moment, databases === undefined && collections === undefined);
-  const { profileId } = await ownershipOfManifest(backups, manifest);
-  if (profileId !== source)
+  const verdict = await ownershipOfManifest(backups, manifest);
+  if (!countsFor(verdict, source))
     throw appError(
       'bad_request',
       'backup.set-taken-from-another-profile',
-      { profileId },
+      { profileId: verdict.profileId },
       { details: { field: 'from' } },
     );
   const point = await planMongoPitr(backups, source, {

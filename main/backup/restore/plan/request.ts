@@ -13,6 +13,7 @@ import type { CollectionPatterns, RedisRestoreOptions } from './choice.ts';
 import { namedDatabases, refuseParametersOfOthers, wantedDatabases, type Databases } from './databases.ts';
 import type { RestoreParameters } from './parameters.ts';
 import { noOwnBackupError, onlyPartialBackupsError } from '../../stores/planned-copy.ts';
+import { countsFor } from '../../../../shared/backups/stores/own-sets.ts';
 
 /** What the meaning of the parameters depends on. */
 export interface RestoreSetting {
@@ -22,7 +23,7 @@ export interface RestoreSetting {
   /** The connection's own database of Redis. */
   readonly redisDatabase?: number | undefined;
   /** The backups of all connections in the stores, newest first. */
-  readonly sets: readonly Pick<BackupSet, 'id' | 'profileId' | 'ownership' | DatabaseKind>[];
+  readonly sets: readonly Pick<BackupSet, 'id' | 'profileId' | 'ownership' | 'sharedWith' | DatabaseKind>[];
 }
 
 interface FromBackup {
@@ -175,7 +176,10 @@ function resolveSource(typed: RestoreParameters, { profileId, sets }: RestoreSet
   const isNamed = namedDatabases({ ...typed, redisUntil: undefined });
   const asked = DATABASE_KINDS.filter((database) => isNamed[database]);
   const source = from ?? profileId;
-  const own = sets.filter((each) => each.profileId === source);
+  const taken = sets.filter((each) => each.profileId === source);
+  // A connection's slices are replayed only on its own backups.
+  const isReplayed = named === 'newest' && typed.until !== undefined && taken.length > 0;
+  const own = isReplayed ? taken : sets.filter((each) => countsFor(each, source));
   const others = { from: source, others: someOf([...new Set(sets.map((each) => each.profileId))]) || '–' };
   if (from !== undefined && own.length === 0) refuse('backup.no-such-source', 'from', others);
   if (named === 'newest' && own.length === 0) throw noOwnBackupError(sets);

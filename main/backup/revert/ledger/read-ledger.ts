@@ -12,7 +12,7 @@ import { afterTransientError } from '../../../servers/mongo/transient-errors.ts'
 import type { RecoveryContext } from '../../context.ts';
 import { planMongoRevertHistory, planRedisRevertHistory } from '../../recovery/revert-history.ts';
 import type { MongoRevertWindow, RedisRevertWindow } from '../../recovery/revert-window.ts';
-import { readRedisPitrCoverage, readRedisSlices } from '../../redis/stream/read-stream.ts';
+import { readRedisPitrCoverage, readRestorableStream } from '../../redis/stream/read-stream.ts';
 import { clockSkewOf, countOplog, countStream, type OplogToCount, type StreamToCount } from './count-log.ts';
 import { eventsOfMark, type CountedLog } from './events.ts';
 import { ledgerOf, settleExpiries, type JudgedLedger } from './ledger.ts';
@@ -78,7 +78,7 @@ async function countLog(
     await untilAfter(window.toMs, clock.now());
     await planRedisRevertHistory(context, window, Math.min(window.toMs + EVENT_MERGE_WINDOW_MS, clock.now()));
     const coverage = await readRedisPitrCoverage(backups, source.profileId);
-    const activity = (await readRedisSlices(backups.stream, source.profileId)).map((slice) => slice.activity);
+    const activity = (await readRestorableStream(backups.stream, source.profileId)).map((slice) => slice.activity);
     const reaches = redisReachesAlong(coverage, liveRedisBranch(coverage));
     return countStream({ ...source, reaches, atMs: window.fromMs, activity, isAsked: request.isAskedInRedis }, periods);
   }

@@ -14,6 +14,7 @@ import type { BackupSetStore } from '../../stores/set-store.ts';
 import { inFirstWorkingStore, inRecognisedStore } from '../../stores/store-answers.ts';
 import type { OwnershipVerdict } from '../../ownership/decide.ts';
 import { unknownIf } from '../../../kit/evidence.ts';
+import { countsFor } from '../../../../shared/backups/stores/own-sets.ts';
 
 const FOLDER = 'reverts';
 const NEWEST_SUMMARIES = 20;
@@ -64,7 +65,7 @@ async function openUndoLog(
   const header = await readHeader(objects, folder);
   if (header === null) return null;
   // The log of an earlier release has only its connection's name, and whoever undoes a revert names the run.
-  if ((header.deployment ? (await markOf(backups, header)).profileId : header.profileId) !== profileId) return null;
+  if (!countsFor(header.deployment ? await markOf(backups, header) : header, profileId)) return null;
   return new UndoLog(
     objects,
     folder,

@@ -9,6 +9,7 @@ import { PITR_GAP_REPORT_WINDOW_MS } from './oplog-problems.ts';
 import { sortBackupsNewestFirst } from '../../../../shared/model/backup.ts';
 import { FAILURE_CAUSES } from '../../../../shared/model/schedule.ts';
 import type { RedisHistoryFork } from '../../../../shared/model/redis-coverage.ts';
+import { countsFor } from '../../../../shared/backups/stores/own-sets.ts';
 
 export const rpoProblems: ProblemRule = ({ heartbeat, nowMs, lacksPasswords }) => {
   if (!heartbeat?.on) return [];
@@ -87,8 +88,8 @@ function forkProblem({ name, parent, sharedMs, lostMs }: RedisHistoryFork): Prob
 
 /** The verdict of the newest backup that has one. A failure is told for as long as a gap is, even if a later proof holds. */
 export const replayCheckProblems: ProblemRule = ({ backups, state, nowMs }) => {
-  const own = sortBackupsNewestFirst(Object.values(backups?.sets ?? {})).filter(
-    ({ profileId }) => profileId === state.profile.id,
+  const own = sortBackupsNewestFirst(Object.values(backups?.sets ?? {})).filter((set) =>
+    countsFor(set, state.profile.id),
   );
   return DATABASE_KINDS.flatMap((subject): ProblemFinding[] => {
     const verdicts = own.flatMap(({ id, replayed }) =>

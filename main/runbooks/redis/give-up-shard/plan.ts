@@ -15,6 +15,7 @@ import { findNode } from '../failover/plan.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import type en from './en.json';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
+import { countsFor } from '../../../../shared/backups/stores/own-sets.ts';
 
 const text = textsOf<typeof en>();
 
@@ -91,5 +92,5 @@ export function replicasOfLostPrimary({ nodes }: RedisReading, { id }: Pick<Redi
 
 async function newestSet({ backups, profile }: RunbookContext): Promise<string | null> {
   const sets = profile.stores.length === 0 ? [] : await backups.list();
-  return sets.find((set) => set.profileId === profile.id && set.redis !== null)?.id ?? null;
+  return sets.find((set) => countsFor(set, profile.id) && set.redis !== null)?.id ?? null;
 }

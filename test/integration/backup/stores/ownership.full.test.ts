@@ -87,7 +87,7 @@ for (const encryption of ['none', 'passphrase'])
     assert.deepEqual(await restoreNewest(production, live), [0, 'real']);
   });
 
-test('a desk joins the timer of the same servers at any address, another connection does not, and a restart of Redis changes nothing', async () => {
+test('a desk joins the timer of the same servers at any address and under any name, and a restart of Redis changes nothing', async () => {
   const { store, machineFor } = await sharedStore();
   let live = await redisWith('real');
   const timer = await machineFor(live);
@@ -98,10 +98,10 @@ test('a desk joins the timer of the same servers at any address, another connect
     [await desk.check(), await colleague.check()],
     [
       [0, 'fresh'],
-      [8, 'empty'],
+      [0, 'fresh'],
     ],
   );
-  assert.notEqual((await colleague.attempt('plan', 'backup.restore', 'set=newest')).code, 0);
+  await colleague.marsad('plan', 'backup.restore', 'set=newest');
   live = await replace(live, 'restarted');
   await desk.take();
   const last = await timer.take();

@@ -34,6 +34,7 @@ import {
 } from '../point.ts';
 import ar from './data.ar.json' with { type: 'json' };
 import en from './data.en.json' with { type: 'json' };
+import { countsFor } from '../../../../../shared/backups/stores/own-sets.ts';
 
 const w = wordingsOf(en, ar);
 
@@ -65,7 +66,7 @@ const ofBackups =
     const { stores, sets: found } = await context.once(readStores);
     // Staging may write into the same store: its backups bring nothing back here.
     const own = sortBackupsNewestFirst(Object.values(found)).filter(
-      ({ profileId, ownership }) => profileId === profile.id && ownership === 'own',
+      (set) => countsFor(set, profile.id) && set.ownership === 'own',
     );
     const { proofDays } = engine.settings.get();
     const verdicts = SCORECARD_DATABASE_KINDS.filter(({ id }) => session[id] !== null).map(
