@@ -20,12 +20,12 @@ commands:
     en: Lists the entries that contain the word.
     ar: يسرد القيود التي فيها هذه الكلمة.
   - run: marsad audit verify
-    en: Verifies that the log has not been tampered with.
-    ar: يتأكد من أن أحدًا لم يعبث بالسجل.
+    en: Verifies that nobody has tampered with the log, or with the chain of another console.
+    ar: يتأكد من أن أحدًا لم يعبث بالسجل ولا بسلسلة مرصد آخر.
 trouble:
   - en: The log has been altered. Find out why, then press **Start a new log**. The damaged log is kept.
     ar: عُبث بالسجل. اعرف السبب ثم اضغط **بدء سجل جديد**. يبقى السجل التالف محفوظًا.
-  - en: A change is missing. The log records only what was done through Marsad on this machine.
-    ar: ينقص تغيير. لا يحوي السجل إلا ما جرى عبر مرصد على هذا الجهاز.
+  - en: A change is missing. The log records only what was done through Marsad, on this machine or on a console that shares a backup store with it.
+    ar: ينقص تغيير. لا يحوي السجل إلا ما جرى عبر مرصد، على هذا الجهاز أو على جهاز يشاركه مخزن النسخ الاحتياطية.
 keywords: [audit trail]
 more: [docs/runbooks.md#what-a-run-can-rely-on]

@@ -108,7 +108,12 @@ async function warnOfDamage(session: AppSession): Promise<void> {
     for (const { file, fault, keptAs } of Object.values(files)) {
       session.printer.note(t('damagedFile', { file, fault, keptAs }));
     }
-    const { log } = await awaitStreamState(session, 'audit.watch', {}, ({ log: { status } }) => status !== 'checking');
+    const { log } = await awaitStreamState(
+      session,
+      'audit.watch',
+      { isLocal: true },
+      ({ log: { status } }) => status !== 'checking',
+    );
     if (log.fault === null) return;
     session.printer.note(t('damagedLog', { number: log.fault.number, reason: engineTextToWording(log.fault.text) }));
   } catch (error) {

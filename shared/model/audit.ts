@@ -1,5 +1,7 @@
-import type { Text } from '../text.ts';
 // The audit log as data: who did what, why, to what, what was there before and after, and how it ended.
+
+import type { Text } from '../text.ts';
+import type { ChainFault, ChainVerdict, TeamConsole } from './team.ts';
 
 /** Short text or small JSON. */
 export type AuditDetail =
@@ -48,6 +50,20 @@ export interface AuditEntry extends AuditEvent {
   readonly at: string;
   readonly prevHash: string;
   readonly hash: string;
+  /** The console that wrote it. Absent for the entries of this machine. */
+  readonly console?: TeamConsole;
+  /** That console's id for the connection, which `hash` covers. Absent if it equals `target`. */
+  readonly writtenTarget?: string;
+}
+
+/** The same in both languages. Without a machine, it is the person alone. */
+export function personAndMachine(who: string, machine: string | undefined): string {
+  return machine === undefined ? who : `${who} (${machine})`;
+}
+
+/** Each chain counts its own entries, so a number alone names only an entry of this machine. */
+export function auditEntryKey({ number, hash, console }: AuditEntry): string {
+  return console ? `${number}-${hash.slice(0, 16)}` : String(number);
 }
 
 /** Names one entry of one chain: what anchors, journals and reports keep outside of the log. */
@@ -93,6 +109,30 @@ export interface AuditVerificationResult {
   readonly tookMs: number;
 }
 
+/** `unread`: it could not be checked, so it is neither intact nor broken. */
+export type AuditChainStatus = 'intact' | 'broken' | 'unread';
+
+export function teamAuditStatus(faults: readonly ChainFault[]): AuditChainStatus {
+  if (faults.length === 0) return 'intact';
+  return faults.every(({ kind }) => kind === 'unread') ? 'unread' : 'broken';
+}
+
+export interface AuditTeamVerdict {
+  /** The worst of all chains and faults. */
+  readonly status: AuditChainStatus;
+  readonly chains: readonly (ChainVerdict & { readonly status: AuditChainStatus })[];
+  /** Those that belong to no known console. */
+  readonly faults: readonly ChainFault[];
+  readonly checkedMs: number;
+}
+
+/** The inherited fields speak of this machine's log alone. */
+export interface AuditVerdict extends AuditVerificationResult {
+  readonly machine: string;
+  /** Null where no connection shares its history. */
+  readonly team: AuditTeamVerdict | null;
+}
+
 /** Empty fields ask for everything. */
 export interface AuditFilter {
   readonly text: string;
@@ -112,11 +152,14 @@ export const EMPTY_AUDIT_FILTER: AuditFilter = {
   toMs: null,
 };
 
+/** A byte offset in this machine's log and, where other chains have entries left, the number of those in each. */
+export type AuditCursor = number | { readonly own: number; readonly others: Readonly<Record<string, number>> };
+
 export interface AuditPage {
   /** Newest first. */
   readonly entries: readonly AuditEntry[];
   /** Where the next page begins; null: there is nothing older. */
-  readonly cursor: number | null;
+  readonly cursor: AuditCursor | null;
 }
 
 export interface AuditState {
@@ -129,7 +172,11 @@ export interface AuditState {
     readonly sealedNumber: number | null;
     readonly checkedMs: number | null;
   };
-  /** The newest, by number. */
+  /** The result of the last check of all chains. Absent until somebody asks for one. */
+  readonly team?: AuditTeamVerdict | null;
+  /** How many entries of other consoles this one has. */
+  readonly sharedEntries?: number;
+  /** The newest, by `auditEntryKey`. */
   readonly entries: Readonly<Record<string, AuditEntry>>;
 }
 

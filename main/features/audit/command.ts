@@ -3,20 +3,26 @@
 import { extname } from 'node:path';
 import { Option, type Command } from 'commander';
 import {
+  type AuditCursor,
   type AuditEntry,
   type AuditFilter,
   type AuditPage,
+  type AuditTeamVerdict,
+  type AuditVerdict,
   type AuditVerificationResult,
 } from '../../../shared/model/audit.ts';
 import type { AuditExportFormat } from '../../kit/audit/export-log.ts';
+import { findProfile } from '../../terminal/choose-profile.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { formatCliDateTime } from '../../terminal/figures.ts';
 import { parseIntegerOption } from '../../terminal/parameters.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
 import { styleTerminalText, writeExportedDocument } from '../../terminal/printer.ts';
-import { type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
+import { awaitStreamState, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
 import { formatTable } from '../../terminal/table.ts';
-import { appError } from '../../kit/app-error.ts';
+import { catchUpWithTeam } from '../../terminal/team.ts';
+import { chainRows } from '../../../shared/views/audit/chains.ts';
+import { appError, localiseError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { addWorkerLocationOptions, runLocallyOrOnWorker } from '../workers/where.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
@@ -43,10 +49,13 @@ interface AuditOptions extends CommonCliOptions {
 
 const auditJson = (): string => `
 JSON (--json):
-  entries[]: number, at, who, action, target, subject, why, runId, planHash, before, planned, after, result, prevHash, hash
+  entries[]: number, at, who, action, target, subject, why, runId, planHash, before, planned, after, result, prevHash, hash,
+    console: {id, operator, machine, isTrusted} (${t('json.console')})
   more: ${t('json.more')}
 verify: ok, entries, fault: null or {kind, number, reason}, head: null or {chain, number, hash}, anchoredMs,
-  sealedNumber (${t('json.sealed')}), checkedMs, tookMs. ${t('json.exit')}`;
+  sealedNumber (${t('json.sealed')}), checkedMs, tookMs, machine. ${t('json.own')}
+  team: null or {status: intact|broken|unread, chains[]: {profileId, console, isOwn, isSilent, lastWrittenMs, status, faults[]}, faults[]}
+  ${t('json.exit')}`;
 
 export function registerAudit(program: Command): void {
   const audit = addWorkerLocationOptions(program.command('audit'))
@@ -64,10 +73,12 @@ export function registerAudit(program: Command): void {
   addWorkerLocationOptions(audit.command('verify'))
     .description(t('help.audit.verify'))
     .action((_options: CommonCliOptions, command: Command) =>
-      runLocallyOrOnWorker(command.optsWithGlobals<CommonCliOptions>(), async ({ app, printer, signal }) => {
-        const verdict = await app.call('audit.verify', {}, { signal });
-        printer.result(verdict, () => verdictLines(verdict));
-        return verdict.ok ? EXIT.done : EXIT.failed;
+      runLocallyOrOnWorker(command.optsWithGlobals<CommonCliOptions>(), async (session) => {
+        if (session.options.profile !== undefined) await findProfile(session); // a mistyped name must not pass for an intact team
+        const verdict = await verify(session, await catchUp(session));
+        session.printer.result(verdict, () => [...verdictLines(verdict), ...teamLines(verdict.team)]);
+        if (!verdict.ok || verdict.team?.status === 'broken') return EXIT.failed;
+        return verdict.team?.status === 'unread' ? EXIT.incomplete : EXIT.done;
       }),
     );
   addWorkerLocationOptions(audit.command('accept'))
@@ -82,26 +93,38 @@ export function registerAudit(program: Command): void {
     );
 }
 
+/** Resolves with the connections that the command is about. The log also has entries of connections that were removed. */
+async function catchUp(session: AppSession): Promise<string[]> {
+  const { profiles } = await awaitStreamState(session, 'profiles.watch', {});
+  const wanted = session.options.profile;
+  const ids = Object.values(profiles).flatMap(({ profile: { id, name } }) =>
+    wanted === undefined || wanted === id || wanted === name ? [id] : [],
+  );
+  if (ids.length > 0) await catchUpWithTeam(session);
+  return ids;
+}
+
+function verify({ app, signal }: AppSession, profileIds: string[]): Promise<AuditVerdict> {
+  return app.call('audit.verify', { profileIds }, { signal });
+}
+
 async function showOrExport(session: AppSession, options: AuditOptions): Promise<void> {
   const { app, printer, signal } = session;
   const filter = filterOf(options);
   if (options.export !== undefined) return exportTo(options.export, session, options, filter);
   const limit = parseIntegerOption('--limit', options.limit, [1, 500]);
+  await catchUp(session);
   const { entries, cursor } = await app.call('audit.search', { ...filter, limit }, { signal });
   const runbooks = options.json ? [] : await app.call('runbooks.list', {}, { signal });
   printer.result({ entries, more: cursor !== null }, () => entryLines(entries, runbooks, cursor !== null));
 }
 
-async function exportTo(
-  out: string,
-  { app, printer, signal }: AppSession,
-  options: AuditOptions,
-  filter: AuditFilter,
-): Promise<void> {
+async function exportTo(out: string, session: AppSession, options: AuditOptions, filter: AuditFilter): Promise<void> {
+  const { app, printer, signal } = session;
   const format = options.format ?? formatOf(out);
-  const verdict = await app.call('audit.verify', {}, { signal });
+  const verdict = await verify(session, await catchUp(session));
   const entries: AuditEntry[] = [];
-  for (let cursor: number | null = null; ;) {
+  for (let cursor: AuditCursor | null = null; ;) {
     const page: AuditPage = await app.call('audit.search', { ...filter, limit: 500, cursor }, { signal });
     entries.push(...page.entries);
     if (page.cursor === null) break;
@@ -114,6 +137,7 @@ async function exportTo(
   printer.result({ file: path, entries: entries.length, verdict }, () => [
     t('written', { entries: entries.length, file: path }),
     ...verdictLines(verdict),
+    ...teamLines(verdict.team),
   ]);
 }
 
@@ -156,6 +180,23 @@ function verdictLines({ ok, entries, fault, head, sealedNumber, tookMs }: AuditV
       ? styleTerminalText('dim', t('noKeystore'))
       : styleTerminalText('dim', t('sealed', { number: sealedNumber })),
   ];
+}
+
+function teamLines(team: AuditTeamVerdict | null): string[] {
+  if (team === null) return [];
+  const language = spokenLanguage();
+  const { say } = auditWordsIn(language, [], '');
+  const lines = chainRows(team).flatMap(({ status, isSilent, sentences, errors }) => [
+    styleTerminalText(
+      status === 'broken' ? 'red' : status === 'unread' || isSilent ? 'yellow' : 'green',
+      escapeForTerminal(sentences.map((sentence) => say(sentence)).join(' ')),
+    ),
+    ...errors.map((error) => {
+      const { message, hint = '' } = localiseError(error, language);
+      return `  ${escapeForTerminal(`${message} ${hint}`.trim())}`;
+    }),
+  ]);
+  return ['', ...lines];
 }
 
 function entryLines(entries: readonly AuditEntry[], runbooks: readonly RunbookInfo[], more: boolean): string[] {

@@ -1,23 +1,25 @@
 // Answers the calls and the stream about the audit log.
 
 import type { auditContract } from '../../../shared/contract/audit.ts';
+import type { AuditVerdict } from '../../../shared/model/audit.ts';
 import { watchAudit } from '../../kit/audit/audit-watch.ts';
 import type { ShownAuditText } from '../../kit/audit/search.ts';
+import { machineName } from '../../kit/platform/process-table.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Services } from '../feature.ts';
+import { createTeamAudit } from './team-audit.ts';
 
-export type AuditServices = Services<'clock' | 'lifetime' | 'report' | 'operator' | 'audit' | 'library' | 'fleet'>;
+export type AuditServices = Services<
+  'clock' | 'lifetime' | 'report' | 'operator' | 'audit' | 'library' | 'fleet' | 'team'
+>;
 
-export function auditHandlers({
-  audit,
-  clock,
-  fleet,
-  library,
-  lifetime,
-  operator,
-  report,
-}: AuditServices): Handlers<typeof auditContract> {
+export function auditHandlers(engine: AuditServices): Handlers<typeof auditContract> {
+  const { audit, clock, fleet, library, lifetime, operator, report, team } = engine;
   const watch = watchAudit(audit, clock, lifetime, report);
+  const everybody = createTeamAudit(engine, watch.state);
+  async function verify(profileIds?: readonly string[]): Promise<AuditVerdict> {
+    return { ...(await watch.verify()), machine: machineName(), team: await everybody.verify(profileIds) };
+  }
   /** Only a search for words needs the texts of all runbooks. */
   async function shownFor(text: string): Promise<ShownAuditText | undefined> {
     if (text === '') return undefined;
@@ -26,17 +28,18 @@ export function auditHandlers({
     return shownAuditText(library.infos(), profiles);
   }
   return {
-    'audit.watch': () => ({ live: watch.state }),
+    'audit.watch': async ({ isLocal }) => ({ live: isLocal ? watch.state : await everybody.watch() }),
     'audit.search': async ({ limit, cursor, withEnds, ...filter }, { signal }) =>
-      audit.search(filter, { limit, cursor, withEnds, shown: await shownFor(filter.text) }, signal),
-    'audit.verify': () => watch.verify(),
+      audit.search(filter, { limit, cursor, withEnds, team, shown: await shownFor(filter.text) }, signal),
+    'audit.verify': ({ profileIds }) => verify(profileIds),
     'audit.export': async ({ format, language, ...filter }, { signal }) =>
       (await import('../../kit/audit/export-log.ts')).exportAuditLog(audit, {
         format,
         language,
         filter,
         runbooks: format === 'pdf' ? library.infos() : [],
-        verdict: await watch.verify(),
+        verdict: await verify(),
+        team,
         nowMs: clock.now(),
         signal,
         shown: await shownFor(filter.text),

@@ -15,7 +15,7 @@ export async function readChangingRuns(
   toMs: number,
 ): Promise<readonly ReportedRun[]> {
   const entries: AuditEntry[] = [];
-  for (let cursor: number | null = null; ;) {
+  for (let cursor: AuditPage['cursor'] = null; ;) {
     const page: AuditPage = await audit.search({ profileId, action: 'run.', fromMs }, { limit: 500, cursor });
     entries.push(...page.entries);
     if (page.cursor === null) break;

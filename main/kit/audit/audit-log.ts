@@ -37,6 +37,7 @@ import {
   readLines,
 } from './log-file.ts';
 import { searchAuditLog, type AuditPageRequest } from './search.ts';
+import { createSharedChainReader, type SharedAuditChain, type SharedAuditLogs } from './shared-chains.ts';
 import { openAuditSeal, type AuditSeal } from './seal.ts';
 import {
   AUDIT_ACCEPT_DAMAGE_ACTION,
@@ -65,6 +66,8 @@ export interface AuditLog {
   verifyAtStart(): Promise<AuditVerificationResult>;
   /** Newest first. */
   search(filter: Partial<AuditFilter>, page: AuditPageRequest, signal?: AbortSignal): Promise<AuditPage>;
+  /** What other consoles have shared of their logs, without the lines that came twice. */
+  sharedChains(team: SharedAuditLogs): Promise<readonly SharedAuditChain[]>;
   /**
    * Sets the log aside as it is and begins a new chain, whose first entry tells so and why. Throws `conflict` where the log is
    * whole. Resolves with the path of what was set aside, null where nothing was left.
@@ -112,6 +115,7 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
     if (!seal.isKnown) await setOldFormatAside(folder, anchorFile);
     return { seal, anchor: createAuditAnchor(anchorFile, seal.key) };
   });
+  const sharedChains = createSharedChainReader(logFile);
   const listeners = new Set<(entry: AuditEntry) => void>();
   let last: Promise<unknown> = Promise.resolve();
 
@@ -218,7 +222,9 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
     append: (event) => inOrder((assertHeld) => appendOne(event, assertHeld)),
     verify: () => verifyAt(() => inOrder(snapshot)),
     verifyAtStart: () => verifyAt(() => inOrder(snapshot), options.cacheFolder),
-    search: (filter, page, signal) => searchAuditLog(logFile, filter, page, signal),
+    search: async (filter, page, signal) =>
+      searchAuditLog(logFile, page.team ? await sharedChains(page.team) : [], filter, page, signal),
+    sharedChains,
     accept: ({ who, reason }) =>
       inOrder(async () => {
         knownEnd(); // what looks damaged here may be whole for the version that wrote it

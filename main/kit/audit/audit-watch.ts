@@ -21,7 +21,7 @@ export interface AuditWatch {
   verify(): Promise<AuditVerificationResult>;
 }
 
-const NEWEST = 100;
+export const NEWEST_AUDIT_ENTRIES = 100;
 const LOOK_EVERY_MS = 2_000;
 const CHECK_EVERY_MS = 60_000;
 
@@ -62,7 +62,7 @@ export function watchAudit(
   }
 
   async function readNewest(): Promise<void> {
-    const { entries } = await log.search({}, { limit: NEWEST, cursor: null });
+    const { entries } = await log.search({}, { limit: NEWEST_AUDIT_ENTRIES, cursor: null });
     state.update((before) => ({ ...before, entries: byNumber(entries) }));
   }
 
@@ -125,7 +125,7 @@ function afterAppend(
 }
 
 function byNumber(entries: readonly AuditEntry[]): Record<string, AuditEntry> {
-  const newestFirst = [...entries].sort((a, b) => b.number - a.number).slice(0, NEWEST);
+  const newestFirst = [...entries].sort((a, b) => b.number - a.number).slice(0, NEWEST_AUDIT_ENTRIES);
   return Object.fromEntries(newestFirst.map((entry) => [String(entry.number), entry]));
 }
 

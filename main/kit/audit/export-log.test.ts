@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { AuditEntry, AuditVerificationResult } from '../../../shared/model/audit.ts';
+import type { AuditEntry, AuditVerdict } from '../../../shared/model/audit.ts';
 import { formatAuditCsv, renderAuditExport, type AuditExportFormat } from './export-log.ts';
 
 const entry = (change: Partial<AuditEntry> = {}): AuditEntry => ({
@@ -21,7 +21,7 @@ const entry = (change: Partial<AuditEntry> = {}): AuditEntry => ({
   ...change,
 });
 
-const verdict: AuditVerificationResult = {
+const verdict: AuditVerdict = {
   ok: true,
   entries: 1,
   fault: null,
@@ -30,6 +30,8 @@ const verdict: AuditVerificationResult = {
   sealedNumber: null,
   checkedMs: 0,
   tookMs: 0,
+  machine: 'desk',
+  team: null,
 };
 
 const exported = (format: AuditExportFormat, entries: readonly AuditEntry[], language: 'en' | 'ar' = 'en') =>
@@ -37,7 +39,7 @@ const exported = (format: AuditExportFormat, entries: readonly AuditEntry[], lan
 
 for (const formula of ['=1+1', '+1', '-1', '@SUM(A1)', ' =1', '|calc', '%0A', 'ï¼1']) {
   test(`${JSON.stringify(formula)} is text to a spreadsheet`, () => {
-    const cell = formatAuditCsv([entry({ who: formula })])
+    const cell = formatAuditCsv([entry({ who: formula })], verdict)
       .split('\r\n')[1]!
       .split(',')[2]!;
     assert.equal(cell, `"'${formula}"`);
@@ -45,15 +47,15 @@ for (const formula of ['=1+1', '+1', '-1', '@SUM(A1)', ' =1', '|calc', '%0A', 'ï
 }
 
 test('quotes, commas and lines stay inside their cell', () => {
-  const [, row] = formatAuditCsv([entry({ why: 'a "b", c' })]).split('\r\n');
+  const [, row] = formatAuditCsv([entry({ why: 'a "b", c' })], verdict).split('\r\n');
   assert.ok(row?.includes('"a ""b"", c"'));
-  assert.ok(formatAuditCsv([entry({ before: { a: 1 } })]).includes('"{""a"":1}"'));
+  assert.ok(formatAuditCsv([entry({ before: { a: 1 } })], verdict).includes('"{""a"":1}"'));
 });
 
 test('JSON tells what the check said, and every field of the entries', async () => {
   const { content, mediaType, fileName } = await exported('json', [entry({ after: 'x' })]);
   const { entries, ...about } = JSON.parse(content);
-  assert.deepEqual(entries, [entry({ after: 'x' })]);
+  assert.deepEqual(entries, [{ ...entry({ after: 'x' }), machine: 'desk' }]);
   assert.deepEqual([about.verdict.head.hash, about.leftOut], ['1', false]);
   assert.deepEqual([mediaType, fileName], ['application/json', 'marsad-audit-1970-01-01T00-00-00.json']);
 });

@@ -3,9 +3,12 @@
 
 import {
   formatAuditDetail,
+  personAndMachine,
+  type AuditChainStatus,
+  type AuditCursor,
   type AuditEntry,
   type AuditFilter,
-  type AuditVerificationResult,
+  type AuditVerdict,
 } from '../../../shared/model/audit.ts';
 import type { ExportedDocument, RunbookInfo } from '../../../shared/model/run.ts';
 import { say, type Language, type Text } from '../../../shared/text.ts';
@@ -18,7 +21,9 @@ import { csvFile } from '../../../shared/writers/csv.ts';
 import * as md from '../../../shared/writers/markdown.ts';
 import { actionsOf, statesOfAction } from '../../../shared/views/audit/actions.ts';
 import { auditWordsIn } from './row-words.ts';
-import type { ShownAuditText } from './search.ts';
+import type { AuditPageRequest } from './search.ts';
+import { chainRows } from '../../../shared/views/audit/chains.ts';
+import { localiseError } from '../app-error.ts';
 import {
   auditChoices,
   auditResult,
@@ -39,15 +44,14 @@ export interface AuditExportOptions {
   readonly format: AuditExportFormat;
   readonly language: Language;
   readonly filter: Partial<AuditFilter>;
-  readonly verdict: AuditVerificationResult;
+  readonly verdict: AuditVerdict;
   readonly nowMs: number;
   /** The PDF names them by their titles. */
   readonly runbooks?: readonly RunbookInfo[];
 }
 
-interface Search {
+interface Search extends Pick<AuditPageRequest, 'shown' | 'team'> {
   readonly signal: AbortSignal;
-  readonly shown?: ShownAuditText | undefined;
 }
 
 /** The newest entries that match, as many as one message holds. */
@@ -65,7 +69,12 @@ export async function renderAuditExport(
     case 'json':
       return { fileName, mediaType: 'application/json', encoding: 'utf8', content: jsonOf(found, options) };
     case 'csv':
-      return { fileName, mediaType: 'text/csv', encoding: 'utf8', content: formatAuditCsv(found.entries) };
+      return {
+        fileName,
+        mediaType: 'text/csv',
+        encoding: 'utf8',
+        content: formatAuditCsv(found.entries, options.verdict),
+      };
     case 'pdf': {
       const title = tell(language, 'title');
       const bytes = await pdfOfMarkdown(markdownOf(found, options), { title, language, createdMs: nowMs });
@@ -81,12 +90,12 @@ export interface MatchingAuditEntries {
 
 async function collect(
   log: AuditLog,
-  { format, filter, signal, shown }: AuditExportOptions & Search,
+  { format, filter, signal, shown, team }: AuditExportOptions & Search,
 ): Promise<MatchingAuditEntries> {
   const entries: AuditEntry[] = [];
   let characters = 0;
-  for (let cursor: number | null = null; ;) {
-    const page = await log.search(filter, { limit: PAGE, cursor, withEnds: format === 'pdf', shown }, signal);
+  for (let cursor: AuditCursor | null = null; ;) {
+    const page = await log.search(filter, { limit: PAGE, cursor, withEnds: format === 'pdf', shown, team }, signal);
     for (const entry of page.entries) {
       characters += JSON.stringify(entry).length;
       if (characters > MAX_CHARACTERS || (format === 'pdf' && entries.length >= MAX_IN_PDF))
@@ -98,9 +107,21 @@ async function collect(
   }
 }
 
+/** An export is read on other machines, so it names this one too. */
+function machineOf({ console }: AuditEntry, verdict: AuditVerdict): string {
+  return console?.machine ?? verdict.machine;
+}
+
+function chainStatusOf({ console, target }: AuditEntry, { ok, team }: AuditVerdict): AuditChainStatus {
+  if (console === undefined) return ok ? 'intact' : 'broken';
+  return (
+    team?.chains.find((chain) => chain.console.id === console.id && chain.profileId === target)?.status ?? 'unread'
+  );
+}
+
 function jsonOf({ entries, leftOut }: MatchingAuditEntries, { verdict, filter, nowMs }: AuditExportOptions): string {
   const about = { format: 'marsad-audit/1', exportedAt: new Date(nowMs).toISOString(), filter, verdict, leftOut };
-  return `${JSON.stringify({ ...about, entries }, null, 1)}\n`;
+  return `${JSON.stringify({ ...about, entries: entries.map((entry) => ({ ...entry, machine: machineOf(entry, verdict) })) }, null, 1)}\n`;
 }
 
 const CSV_FIELDS = [
@@ -124,8 +145,14 @@ const CSV_FIELDS = [
 ] as const satisfies readonly (keyof AuditEntry)[];
 
 /** RFC 4180, with a byte order mark so that spreadsheets read Arabic. */
-export function formatAuditCsv(entries: readonly AuditEntry[]): string {
-  return csvFile([CSV_FIELDS, ...entries.map((entry) => CSV_FIELDS.map((field) => valueOf(entry, field)))]);
+export function formatAuditCsv(entries: readonly AuditEntry[], verdict: AuditVerdict): string {
+  const rows = entries.map((entry) => [
+    ...CSV_FIELDS.map((field) => valueOf(entry, field)),
+    machineOf(entry, verdict),
+    entry.console?.id,
+    chainStatusOf(entry, verdict),
+  ]);
+  return csvFile([[...CSV_FIELDS, 'machine', 'console', 'chain'], ...rows]);
 }
 
 function valueOf(entry: AuditEntry, field: (typeof CSV_FIELDS)[number]): string {
@@ -146,10 +173,19 @@ function markdownOf(
   { verdict, language, nowMs, runbooks = [] }: AuditExportOptions,
 ): string {
   const words = (key: keyof typeof en, values: Text['values'] = {}): string => tell(language, key, values);
-  const { fault, head } = verdict;
+  const { fault, head, team } = verdict;
+  const { say: sayView } = auditWordsIn(language, [], '');
+  const chains = (team ? chainRows(team) : []).map(({ status, sentences, errors }) => {
+    const said = [
+      ...sentences.map((each) => sayView(each)),
+      ...errors.map((error) => localiseError(error, language).message),
+    ].join(' ');
+    return status === 'intact' ? said : md.strong(said);
+  });
   const rows = actionsOf(entries).map(({ entry, last, result, numbers }) => {
     const ofEntry = auditWordsIn(language, runbooks, entry.subject);
-    const who = entry.approvedBy ? words('approvedBy', { who: entry.who, approver: entry.approvedBy }) : entry.who;
+    const person = personAndMachine(entry.who, team || entry.console ? machineOf(entry, verdict) : undefined);
+    const who = entry.approvedBy ? words('approvedBy', { who: person, approver: entry.approvedBy }) : person;
     const about = ofEntry.runbook
       ? joinAuditChoices(auditChoices(entry, ofEntry))
       : auditDetailText(entry.about ?? null);
@@ -158,7 +194,7 @@ function markdownOf(
     return [
       numbers.join(', '),
       entry.at.slice(0, 19).replace('T', ' '),
-      [auditSentence({ ...entry, who }, entry.target, ofEntry), about.slice(0, 300)].filter(Boolean).join('. '),
+      [auditSentence(entry, entry.target, ofEntry, who), about.slice(0, 300)].filter(Boolean).join('. '),
       entry.why,
       change.every((part) => part === '')
         ? ''
@@ -166,14 +202,18 @@ function markdownOf(
       auditResult(result, ofEntry.say),
     ];
   });
+  const shared = entries.filter(({ console }) => console).length;
   return md.renderMarkdown([
     md.heading(1, words('title')),
     md.list([
       fault === null
         ? words('whole')
         : md.strong(words('damaged', { number: fault.number, reason: engineTextToWording(fault.text) })),
+      ...chains,
+      `${words('machine')}: ${verdict.machine}`,
       `${words('exported')}: ${new Date(nowMs).toISOString()}`,
-      `${words('entries')}: ${entries.length} / ${verdict.entries}`,
+      `${words('entries')}: ${entries.length - shared} / ${verdict.entries}`,
+      ...(shared > 0 ? [`${words('sharedEntries')}: ${shared}`] : []),
       ...(head === null ? [] : [[`${words('head')}: ${head.number}, `, md.code(head.hash)]]),
       ...(leftOut ? [words('leftOut')] : []),
     ]),

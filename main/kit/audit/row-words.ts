@@ -49,6 +49,7 @@ export function shownAuditText(
       }),
   );
   const months = Array.from({ length: 12 }, (_, month) => times.map((time) => time.format(Date.UTC(2000, month, 15))));
+  const monthNames = months.flat().join('\n').toLowerCase();
   const vocabulary = [
     ...LANGUAGES.flatMap((language) => [
       ...Object.entries(VIEWS[language]).flatMap(([key, line]) => (key.startsWith('audit.') ? [line] : [])),
@@ -62,7 +63,7 @@ export function shownAuditText(
       }),
     ]),
     ...Object.values(connections),
-    ...months.flat(),
+    monthNames,
   ]
     .join('\n')
     .toLowerCase();
@@ -75,8 +76,17 @@ export function shownAuditText(
         auditResult(entry.result, words.say),
       ];
     });
+  const isTime = (word: string): boolean => /\d/.test(word) || monthNames.includes(word);
+  /** A long log says the same few things many times. */
+  const rows = new Map<string, string>();
   return {
     mayShow: (word) => vocabulary.includes(word) || /^\d\d?(?::\d\d)?$/.test(word),
-    of: (entry) => [...rowOf(entry), ...times.map((time) => time.format(Date.parse(entry.at) || 0))].join('\n'),
+    of(entry, words) {
+      const { action, who, console, subject, target, about, result, at } = entry;
+      const key = JSON.stringify([action, who, console?.machine, subject, target, about, result]);
+      if (!rows.has(key)) rows.set(key, rowOf(entry).join('\n'));
+      const dates = words.some(isTime) ? times.map((time) => time.format(Date.parse(at) || 0)) : [];
+      return [rows.get(key), ...dates].join('\n');
+    },
   };
 }

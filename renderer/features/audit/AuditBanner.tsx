@@ -10,7 +10,7 @@ import en from './en.json';
 
 export function AuditBanner() {
   const t = useWords(en);
-  const fault = useStream('audit.watch', {}, ({ data }) => data?.log.fault);
+  const fault = useStream('audit.watch', { isLocal: true }, ({ data }) => data?.log.fault);
   if (!fault) return null;
   return (
     <Banner tone="critical" Icon={FileWarning} role="alert">

@@ -21,7 +21,7 @@ export function AuditInspector({ entry, last }: Pick<LoggedAction, 'entry' | 'la
     { entry, last },
     useUi((state) => state.language),
   );
-  const { approvedBy = null, about = null } = entry;
+  const { approvedBy = null, about = null, console } = entry;
   const words = useAuditWords(subject);
   const connection = useConnectionName(target);
   const details = about !== null && <Detail title={t('entry.about')} detail={about} />;
@@ -32,6 +32,7 @@ export function AuditInspector({ entry, last }: Pick<LoggedAction, 'entry' | 'la
           facts={[
             [t('column.when'), formatZonedTime(Date.parse(at))],
             [t('column.who'), who],
+            ...(console ? [[t('entry.machine'), <bdi key="machine">{console.machine}</bdi>] as const] : []),
             ...(target === '' ? [] : [[t('column.where'), connection] as const]),
             [t('column.why'), why === '' ? t('entry.noReason') : why],
             ...(approvedBy === null ? [] : [[t('entry.approvedBy'), approvedBy] as const]),
@@ -55,6 +56,7 @@ export function AuditInspector({ entry, last }: Pick<LoggedAction, 'entry' | 'la
             facts={[
               [t('entry.action'), <Code key="action">{action}</Code>],
               [t('entry.subject'), subject],
+              ...(console ? [[t('entry.console'), <Code key="console">{console.id}</Code>] as const] : []),
               ...(planHash === null
                 ? []
                 : [[t('entry.plan'), <Code key="plan">{planHash.slice(0, 16)}</Code>] as const]),

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { Download, ScrollText, ShieldCheck } from 'lucide-react';
-import { type AuditFilter, type AuditState, EMPTY_AUDIT_FILTER } from '../../../shared/model/audit.ts';
+import { auditEntryKey, type AuditFilter, type AuditState, EMPTY_AUDIT_FILTER } from '../../../shared/model/audit.ts';
 import { Button } from '../../components/Button.tsx';
 import { EmptyState, ErrorState, Skeleton, StreamLoader } from '../../components/States.tsx';
 import { LayoutColumns, Panel, LayoutRows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
@@ -19,6 +19,7 @@ import { downloadDocument } from '../run/save-document.ts';
 import { AuditFilters } from './AuditFilters.tsx';
 import { AuditInspector } from './AuditInspector.tsx';
 import { AuditTable } from './AuditTable.tsx';
+import { TeamChains } from './TeamChains.tsx';
 import { useAuditEntries } from './use-entries.ts';
 import en from './en.json';
 import { actionsOf } from '../../../shared/views/audit/actions.ts';
@@ -33,7 +34,7 @@ export function AuditScreen() {
       <StreamLoader stream={stream} onRetry={() => streamStore('audit.watch', {}).retry()}>
         {(state) => (
           <LayoutRows>
-            <VerdictStrip log={state.log} />
+            <VerdictStrip state={state} />
             <AuditFilters filter={filter} onChange={setFilter} />
             <Entries
               key={JSON.stringify(filter)}
@@ -57,10 +58,9 @@ interface EntriesProps {
 function Entries({ state, filter, onAll }: EntriesProps) {
   const t = useWords(en);
   const { id } = useRoute();
-  const { entries, hasMore, isLoading, error, more, retry } = useAuditEntries(state.entries, filter);
+  const { entries, hasMore, isLoading, error, more, retry } = useAuditEntries(state, filter);
   const actions = actionsOf(entries);
-  const selected = entries.find(({ number }) => String(number) === id) ?? actions[0]?.entry;
-  const action = actions.find(({ numbers }) => numbers.includes(selected?.number ?? 0));
+  const action = actions.find(({ keys }) => keys.includes(id ?? '')) ?? actions[0];
   if (error !== undefined && entries.length === 0) return <ErrorState error={error} onRetry={retry} />;
   if (entries.length === 0 && isLoading) return <Skeleton lines={8} height={20} />;
   if (entries.length === 0) {
@@ -81,8 +81,8 @@ function Entries({ state, filter, onAll }: EntriesProps) {
       <Panel title={t('entries')} className="min-h-240 [&>button]:self-start [&>button]:mt-10">
         <AuditTable
           actions={actions}
-          selected={action?.entry.number}
-          onSelect={(number) => goTo('audit', String(number))}
+          selected={action && auditEntryKey(action.entry)}
+          onSelect={(key) => goTo('audit', key)}
         />
         {hasMore && (
           <Button isPending={isLoading} onPress={more}>
@@ -91,7 +91,7 @@ function Entries({ state, filter, onAll }: EntriesProps) {
         )}
       </Panel>
       <div className="sticky top-20 self-start min-w-0 @max-[960px]/screen:static">
-        {selected && <AuditInspector entry={action?.entry ?? selected} last={action?.last ?? selected} />}
+        {action && <AuditInspector entry={action.entry} last={action.last} />}
       </div>
     </LayoutColumns>
   );
@@ -101,7 +101,8 @@ function Entries({ state, filter, onAll }: EntriesProps) {
  * Says in one line whether the log is whole: how many entries, what vouches for them, since when. Damage says what is wrong and what
  * to do, and offers the way on.
  */
-function VerdictStrip({ log }: { readonly log: AuditState['log'] }) {
+function VerdictStrip({ state }: { readonly state: AuditState }) {
+  const { log } = state;
   const t = useWords(en);
   const [isAccepting, setIsAccepting] = useState(false);
   const [isChecking, setIsChecking] = useState(false);
@@ -115,12 +116,13 @@ function VerdictStrip({ log }: { readonly log: AuditState['log'] }) {
   return (
     <section
       className="row flex-wrap gap-10 px-14 py-10 border border-line rounded-panel bg-panel data-[status=damaged]:border-critical/55 data-[status=damaged]:bg-critical/8"
-      data-status={log.status}
+      data-status={state.team?.status === 'broken' ? 'damaged' : log.status}
       aria-label={t('verdict.label')}
       role="status"
     >
       <HealthIcon health={health} decorative />
       <div className="flex flex-1 flex-wrap gap-x-16 gap-y-4 items-baseline min-w-260 text-muted">
+        {Boolean(state.team ?? state.sharedEntries) && <span>{t('verdict.own')}</span>}
         {log.status === 'checking' && <strong className="text-text">{t('verdict.checking')}</strong>}
         {log.status === 'whole' && (
           <>
@@ -155,6 +157,7 @@ function VerdictStrip({ log }: { readonly log: AuditState['log'] }) {
           <ShieldCheck size={14} aria-hidden /> {t(isChecking ? 'verdict.checkingNow' : 'verdict.check')}
         </Button>
       </div>
+      <TeamChains state={state} />
       {isAccepting && <AcceptDialog onClose={() => setIsAccepting(false)} />}
     </section>
   );

@@ -1,6 +1,6 @@
 // One sentence for each action, the newest first, with its reason and its result.
 
-import type { AuditEntry } from '../../../shared/model/audit.ts';
+import { auditEntryKey, type AuditEntry } from '../../../shared/model/audit.ts';
 import { DataTable } from '../../components/DataTable.tsx';
 import { formatDateTime } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
@@ -21,8 +21,8 @@ import { useViewWords } from '../../views/view-words.ts';
 
 export interface AuditTableProps {
   readonly actions: readonly LoggedAction[];
-  readonly selected: number | undefined;
-  readonly onSelect: (number: number) => void;
+  readonly selected: string | undefined;
+  readonly onSelect: (key: string) => void;
 }
 
 export function AuditTable({ actions, selected, onSelect }: AuditTableProps) {
@@ -31,20 +31,20 @@ export function AuditTable({ actions, selected, onSelect }: AuditTableProps) {
     <DataTable
       caption={t('entries')}
       rows={actions}
-      rowKey={({ entry }) => entry.hash}
-      selectedKey={actions.find(({ entry }) => entry.number === selected)?.entry.hash}
+      rowKey={({ entry }) => auditEntryKey(entry)}
+      selectedKey={selected}
       columns={[
         {
           id: 'when',
           header: t('column.when'),
           isRowHeader: true,
-          cell: ({ entry: { at, number } }) => (
+          cell: ({ entry, entry: { at, number } }) => (
             <button
               type="button"
               className="px-0 py-2 border-0 bg-transparent font-medium whitespace-nowrap cursor-pointer hover:underline"
-              aria-pressed={number === selected}
+              aria-pressed={auditEntryKey(entry) === selected}
               aria-label={`${formatDateTime(Date.parse(at))}, ${t('column.show', { number })}`}
-              onClick={() => onSelect(number)}
+              onClick={() => onSelect(auditEntryKey(entry))}
             >
               {formatDateTime(Date.parse(at))}
             </button>

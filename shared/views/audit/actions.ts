@@ -1,6 +1,6 @@
 // The log has two entries for most actions: one before the work, and one with its result. The feed has one row for both.
 
-import type { AuditDetail, AuditEntry, AuditSide } from '../../model/audit.ts';
+import { auditEntryKey, type AuditDetail, type AuditEntry, type AuditSide } from '../../model/audit.ts';
 import type { Language } from '../../text.ts';
 
 export interface LoggedAction {
@@ -10,32 +10,42 @@ export interface LoggedAction {
   readonly last: AuditEntry;
   readonly result: string;
   readonly numbers: readonly number[];
+  /** Of its entries, by `auditEntryKey`. */
+  readonly keys: readonly string[];
 }
 
 const ENDS_OF_RUNS: Readonly<Record<string, string>> = { 'run.end': 'run.start', 'run.dry.end': 'run.dry' };
 
-const identityOf = ({ action, who, target, subject, runId }: AuditEntry): string =>
-  JSON.stringify(runId === null ? [action, who, target, subject] : [ENDS_OF_RUNS[action] ?? action, runId]);
+const identityOf = ({ action, who, target, subject, runId, console }: AuditEntry): string =>
+  JSON.stringify(
+    runId === null ? [action, who, target, subject, console?.id] : [ENDS_OF_RUNS[action] ?? action, runId],
+  );
 
 /** Both lists have the newest first. An entry whose other half is not among them stands alone. */
 export function actionsOf(entries: readonly AuditEntry[]): readonly LoggedAction[] {
-  const actions: LoggedAction[] = [];
-  const begun = new Map<string, number>();
+  const rows: AuditEntry[][] = [];
+  const begun = new Map<string, AuditEntry[]>();
+  /** A run that was taken over ends on another console, whose clock may put the end before the start. */
+  const earlyEnds = new Map<string, AuditEntry[]>();
   for (const entry of [...entries].reverse()) {
-    const [identity, { result, number }] = [identityOf(entry), entry];
-    const place = result === 'started' ? undefined : begun.get(identity);
-    if (result === 'started') begun.set(identity, actions.length);
-    else begun.delete(identity);
-    const first = place === undefined ? undefined : actions[place]!.entry;
-    const shown = first?.runId ? first : entry;
-    actions[place ?? actions.length] = {
-      entry: shown,
-      last: entry,
-      result,
-      numbers: [...(first ? [first.number] : []), number],
-    };
+    const identity = identityOf(entry);
+    const isStart = entry.result === 'started';
+    const halves = isStart ? earlyEnds : begun;
+    const row = halves.get(identity);
+    halves.delete(identity);
+    if (row) {
+      row.splice(isStart ? 0 : 1, 0, entry);
+      continue;
+    }
+    rows.push([entry]);
+    if (isStart) begun.set(identity, rows.at(-1)!);
+    else if (Object.hasOwn(ENDS_OF_RUNS, entry.action)) earlyEnds.set(identity, rows.at(-1)!);
   }
-  return actions.reverse();
+  return rows.reverse().map((row) => {
+    const [first, last] = [row[0]!, row.at(-1)!];
+    const numbers = row.map(({ number }) => number);
+    return { entry: first.runId ? first : last, last, result: last.result, numbers, keys: row.map(auditEntryKey) };
+  });
 }
 
 /** A plan is never given as the state afterwards, nor are the steps' ids that earlier releases wrote at a run's end. */

@@ -1,6 +1,6 @@
 // An entry of the audit log in words, for the feed and its PDF.
 
-import { formatAuditDetail, type AuditDetail, type AuditEntry } from '../../model/audit.ts';
+import { formatAuditDetail, personAndMachine, type AuditDetail, type AuditEntry } from '../../model/audit.ts';
 import type { RunbookInfo } from '../../model/run.ts';
 import type { Text } from '../../text.ts';
 import { hidePasswordHashes } from '../../input/passwords.ts';
@@ -15,9 +15,10 @@ export interface AuditWords {
 
 /** An action of a later release has no sentence, and is shown as the log names it. */
 export function auditSentence(
-  { action, who, subject }: AuditEntry,
+  { action, who: person, subject, console }: AuditEntry,
   connection: string,
   { runbook, say }: AuditWords,
+  who = personAndMachine(person, console?.machine),
 ): string {
   const key = `audit.did.${action}`;
   const values = { who, action, connection, subject: runbook ? say({ key: 'title' }, runbook) : subject };
