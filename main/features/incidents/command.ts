@@ -3,6 +3,7 @@
 import { Option, type Command } from 'commander';
 import {
   INCIDENT_PHASES,
+  incidentLineAuthor,
   sortedIncidentTimeline,
   INCIDENT_SEVERITIES,
   type IncidentPhase,
@@ -10,6 +11,9 @@ import {
   type IncidentSummary,
   type IncidentSeverity,
 } from '../../../shared/model/alerting/incident.ts';
+import { personAndMachine } from '../../../shared/model/audit.ts';
+import { catchUpWithTeam } from '../../terminal/team.ts';
+import { AppError } from '../../../shared/errors.ts';
 import { formatCliDuration } from '../../terminal/figures.ts';
 import { chooseProfile } from '../../terminal/choose-profile.ts';
 import { escapeForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
@@ -23,7 +27,7 @@ import {
 } from '../../terminal/session.ts';
 import { formatSection, formatTable } from '../../terminal/table.ts';
 import { translateEngineText } from '../../../shared/texts/say-server.ts';
-import { appError } from '../../kit/app-error.ts';
+import { appError, localiseError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -33,9 +37,10 @@ const t = terminalWords(en, ar);
 const incidentsJson = (): string => `
 JSON (--json):
   open:   {incidentId}
-  list:   incidents[]: id, title, profileId, severity, phase, startedMs, declaredMs, respondedMs, resolvedMs, closedMs, declaredBy
+  list:   incidents[]: id, title, profileId, severity, phase, startedMs, declaredMs, respondedMs, resolvedMs, closedMs, declaredBy, machine
   show:   ${t('json.one')} impact, people[], contacts[], measures {detectMs, respondMs, resolveMs}, tasks[]: id, phase, done,
-          timeline[]: atMs, kind, health, title, detail, by, runId
+          timeline[]: atMs, kind, health, title, detail, by, machine, runId
+  machine: ${t('json.machine')}
   ${t('json.others')}: {incidentId}`;
 
 interface OpenOptions extends CommonCliOptions {
@@ -144,7 +149,13 @@ function personOf(word: string): { readonly role: string; readonly name: string 
 
 /** Newest first; of one profile where one is named. */
 async function known(session: AppSession): Promise<IncidentSummary[]> {
-  const { incidents } = await awaitStreamState(session, 'incidents.watch', {});
+  await catchUpWithTeam(session).catch((error: unknown) => {
+    // The incidents of a connection that was removed are still here.
+    if (!(error instanceof AppError) || error.code !== 'not_found') throw error;
+  });
+  const { incidents, skipped } = await awaitStreamState(session, 'incidents.watch', {});
+  for (const { error } of skipped)
+    session.printer.note(escapeForTerminal(localiseError(error, spokenLanguage()).message));
   const wanted = session.options.profile;
   return Object.values(incidents)
     .filter(({ profileId, profileName }) => wanted === undefined || profileId === wanted || profileName === wanted)
@@ -199,15 +210,16 @@ function phaseWord(phase: IncidentPhase): string {
 function listLines(incidents: readonly IncidentSummary[]): string[] {
   if (incidents.length === 0) return [t('none')];
   return formatTable(
-    (['id', 'severity', 'phase', 'open', 'title'] as const).map((name) => ({
+    (['id', 'severity', 'phase', 'open', 'by', 'title'] as const).map((name) => ({
       title: t(`column.${name}`),
       ...(name === 'open' && { align: 'right' as const }),
     })),
-    incidents.map(({ id, severity, phase, closedMs, declaredMs, title }) => [
+    incidents.map(({ id, severity, phase, closedMs, declaredMs, declaredBy, machine, title }) => [
       id,
       severity,
       closedMs === null ? phaseWord(phase) : t('isClosed'),
-      formatCliDuration((closedMs ?? Date.now()) - declaredMs),
+      formatCliDuration(Math.max(0, (closedMs ?? Date.now()) - declaredMs)),
+      escapeForTerminal(personAndMachine(declaredBy, machine)),
       escapeForTerminal(title),
     ]),
   );
@@ -221,15 +233,18 @@ function viewOf({ incident, impact, people, contacts, measures, tasks, timeline 
     contacts,
     measures,
     tasks: Object.values(tasks),
-    timeline: sortedIncidentTimeline(timeline).map(({ atMs, kind, health, title, detail, detailText, by, runId }) => ({
-      atMs,
-      kind,
-      health,
-      title: translateEngineText(title, spokenLanguage()),
-      detail: detail ?? (detailText === null ? null : translateEngineText(detailText, spokenLanguage())),
-      by,
-      runId,
-    })),
+    timeline: sortedIncidentTimeline(timeline).map(
+      ({ atMs, kind, health, title, detail, detailText, by, machine, runId }) => ({
+        atMs,
+        kind,
+        health,
+        title: translateEngineText(title, spokenLanguage()),
+        detail: detail ?? (detailText === null ? null : translateEngineText(detailText, spokenLanguage())),
+        by,
+        ...(machine !== undefined && { machine }),
+        runId,
+      }),
+    ),
   };
 }
 
@@ -250,7 +265,8 @@ function showLines(state: IncidentState): string[] {
     '',
     ...formatSection(
       t('timeline'),
-      view.timeline.map(({ atMs, kind, health, title, detail, by }) => {
+      view.timeline.map(({ atMs, kind, health, title, detail, ...line }) => {
+        const by = incidentLineAuthor(line);
         const isCause = kind === 'problem' && health !== 'healthy'; // what to do about it is in the console, not in the past
         const more = detail === null || isCause ? '' : `: ${escapeMessageForTerminal(detail)}`;
         const who = by === null ? '' : styleTerminalText('dim', `  ${escapeForTerminal(by)}`);

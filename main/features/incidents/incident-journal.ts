@@ -14,7 +14,7 @@ import type { Problem } from '../../../shared/model/health.ts';
 import type { RunStatus } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
 import { appendJsonLinesUnderLock, readJsonLines } from '../../kit/files/line-file.ts';
-import { errorPart } from '../../kit/app-error.ts';
+import { appError, errorPart } from '../../kit/app-error.ts';
 import { ifMissing } from '../../kit/files/missing.ts';
 import { hasNewerFormatVersion, newerVersionError } from '../../kit/files/stored-version.ts';
 import type { AppError } from '../../../shared/errors.ts';
@@ -73,7 +73,13 @@ export type IncidentEvent =
   | { readonly type: 'reopened'; readonly reason: string; readonly by: string };
 
 export type ObservedIncidentEvent = Extract<IncidentEvent, { readonly type: 'saw' }>;
-export type IncidentEntry = IncidentEvent & { readonly atMs: number };
+export type IncidentEntry = IncidentEvent & {
+  readonly atMs: number;
+  /** Set where a line that its writer had seen has a later time. Journals are merged by it. */
+  readonly orderMs?: number;
+  /** Of the console whose journal has it. The merge adds it. */
+  readonly machine?: string;
+};
 
 export interface IncidentJournalChunk {
   readonly entries: readonly IncidentEntry[];
@@ -84,7 +90,7 @@ export interface IncidentJournalChunk {
 }
 
 /** It stands in the first line. */
-const VERSION = 1;
+export const INCIDENT_JOURNAL_VERSION = 1;
 
 const FILE = 'journal.jsonl';
 
@@ -96,13 +102,16 @@ export function incidentJournalPath(dataFolder: string, incidentId: string): str
   return join(incidentFolder(dataFolder, incidentId), FILE);
 }
 
-/** Resolves when they are on the disk. */
+/** Resolves when they are on the disk. The journal of an incident that another console declared begins with any entry. */
 export function appendIncidentEntries(
   dataFolder: string,
   incidentId: string,
   entries: readonly IncidentEntry[],
+  isFirst: boolean,
 ): Promise<void> {
-  const lines = entries.map((entry) => (entry.type === 'declared' ? { version: VERSION, ...entry } : entry));
+  const lines = entries.map((entry, index) =>
+    isFirst && index === 0 ? { version: INCIDENT_JOURNAL_VERSION, ...entry } : entry,
+  );
   return appendJsonLinesUnderLock(
     incidentJournalPath(dataFolder, incidentId),
     errorPart('thing.incident-journal'),
@@ -117,8 +126,13 @@ export async function readIncidentEntries(
   from: number,
 ): Promise<IncidentJournalChunk> {
   const path = incidentJournalPath(dataFolder, incidentId);
-  const { lines, end, isDamaged } = await readJsonLines(path, from);
-  if (hasNewerFormatVersion(VERSION, lines[0])) throw newerVersionError(path);
+  const { lines, end, isDamaged } = await readJsonLines(path, from).catch(
+    ifMissing({ lines: [], end: from, isDamaged: false }),
+  );
+  if (hasNewerFormatVersion(INCIDENT_JOURNAL_VERSION, lines[0])) throw newerVersionError(path);
+  const first = from === 0 ? (lines[0] as Partial<IncidentEntry> | null | undefined) : undefined;
+  if (first !== undefined && first?.type !== 'declared' && !Object.hasOwn(Object(first) as object, 'version'))
+    throw appError('damaged', 'incidents.journal-incident-does-not-begin');
   return {
     entries: lines as IncidentEntry[],
     end,

@@ -55,6 +55,7 @@ export function initialIncidentRecord(entry: IncidentEntry | undefined): Inciden
     resolvedMs: null,
     closedMs: null,
     declaredBy: by,
+    ...machineOf(entry),
   };
   const state: IncidentState = {
     incident,
@@ -97,9 +98,9 @@ function apply(record: IncidentRecord, entry: IncidentEntry): IncidentRecord {
         phaseLine(entry, incident.phase),
       ]);
     case 'task': {
-      const task = state.tasks[entry.task];
+      const task = Object.hasOwn(state.tasks, entry.task) ? state.tasks[entry.task] : undefined;
       if (!task) return record; // of another version
-      const done = entry.done ? { atMs: entry.atMs, by: entry.by } : null;
+      const done = entry.done ? { atMs: entry.atMs, by: entry.by, ...machineOf(entry) } : null;
       const key = entry.done ? 'incident.taskDone' : 'incident.taskUndone';
       const reported = line(entry, 'task', engineText(key, { task: `incident.task.${task.id}` }), entry.by);
       const tasks = { ...state.tasks, [task.id]: { ...task, done } };
@@ -108,7 +109,7 @@ function apply(record: IncidentRecord, entry: IncidentEntry): IncidentRecord {
     case 'note':
       return withLines(record, [line(entry, 'note', engineText('incident.note'), entry.by, { detail: entry.text })]);
     case 'saw':
-      return withLines(remember(record, entry.subject), [entry.entry]);
+      return withLines(rememberSubject(record, entry.subject), [observedLine(entry)]);
     case 'closed':
       return withLines(withIncident(record, { closedMs: entry.atMs, resolvedMs: incident.resolvedMs ?? entry.atMs }), [
         line(entry, 'incident', engineText('incident.closed'), entry.by, { health: 'healthy' }),
@@ -201,7 +202,21 @@ function phaseLine(entry: Extract<IncidentEntry, { type: 'phase' }>, from: Incid
   });
 }
 
-function remember(record: IncidentRecord, subject: IncidentSubject): IncidentRecord {
+/** The console that recorded it is named only for its own people, and for its own beginning to watch. */
+function observedLine(saw: Extract<IncidentEntry, { type: 'saw' }>): Line {
+  const { entry, subject } = saw;
+  if (subject.kind === 'watch') return { ...entry, ...placeOf(saw) };
+  return entry.by === null ? entry : { ...machineOf(saw), ...entry };
+}
+
+const machineOf = ({ machine }: IncidentEntry): Pick<Line, 'machine'> => (machine === undefined ? {} : { machine });
+
+const placeOf = (entry: IncidentEntry): Pick<Line, 'machine' | 'orderMs'> => ({
+  ...machineOf(entry),
+  ...(entry.orderMs !== undefined && { orderMs: entry.orderMs }),
+});
+
+export function rememberSubject(record: IncidentRecord, subject: IncidentSubject): IncidentRecord {
   switch (subject.kind) {
     case 'event':
     case 'audit':
@@ -222,13 +237,25 @@ function remember(record: IncidentRecord, subject: IncidentSubject): IncidentRec
 type Line = Omit<IncidentTimelineEntry, 'id'>;
 
 function line(
-  { atMs }: IncidentEntry,
+  entry: IncidentEntry,
   kind: IncidentTimelineEntry['kind'],
   title: Text,
   by: string,
   more: Partial<Line> = {},
 ): Line {
-  return { atMs, kind, health: 'unknown', title, detail: null, detailText: null, by, runId: null, ...more };
+  const { atMs } = entry;
+  return {
+    atMs,
+    kind,
+    health: 'unknown',
+    title,
+    detail: null,
+    detailText: null,
+    by,
+    runId: null,
+    ...placeOf(entry),
+    ...more,
+  };
 }
 
 function withIncident(record: IncidentRecord, change: Partial<IncidentSummary>): IncidentRecord {

@@ -1,5 +1,5 @@
-// The incidents of this machine. People declare, lead and close them; consoles follow their journals, so two consoles can lead the same
-// incident. Nothing is shown before it is on disk.
+// The incidents of this machine and of its team. People declare, lead and close them on any console, which adds only to its own journal.
+// Nothing is shown before it is on disk.
 
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
@@ -21,10 +21,14 @@ import {
   listIncidents,
   readIncidentEntries,
   type IncidentEdits,
+  type IncidentEntry,
   type IncidentEvent,
   type ObservedIncidentEvent,
 } from './incident-journal.ts';
-import { applyIncidentEntry, initialIncidentRecord, type IncidentRecord } from './incident-record.ts';
+import type { IncidentRecord } from './incident-record.ts';
+import { mergeIncidentJournals, type MergedIncident } from './merge-journals.ts';
+import { parseSharedJournal, type SharedJournal } from './shared-journals.ts';
+import type { SharedLogs } from '../../team/team-history.ts';
 import { appError } from '../../kit/app-error.ts';
 
 export interface IncidentDeclaration {
@@ -59,6 +63,8 @@ export interface IncidentsOptions {
   readonly dataFolder: string;
   readonly clock: Clock;
   readonly lifetime: Lifetime;
+  readonly team: SharedLogs;
+  readonly machine: string;
   operator(): string;
   contacts(): readonly string[];
   /** Throws `not_found`. */
@@ -72,49 +78,66 @@ export interface IncidentsOptions {
   random?(): number;
 }
 
-interface Known {
-  readonly record: IncidentRecord;
+interface Known extends MergedIncident {
   readonly live: Live<IncidentState>;
-  readonly end: number;
 }
 
 const LOOK_EVERY_MS = 1_000;
 
 /** Reads what is on the disk before it resolves. */
 export async function createIncidents(options: IncidentsOptions): Promise<Incidents> {
-  const { dataFolder, clock, lifetime, operator, report, random = Math.random } = options;
+  const { dataFolder, clock, lifetime, operator, report, team, random = Math.random } = options;
   const known = new Map<string, Known>();
+  /** This machine's journals, each with the byte up to which it was read. */
+  const own = new Map<string, { readonly entries: readonly IncidentEntry[]; readonly end: number }>();
+  const shared = new Map<string, readonly SharedJournal[]>();
   const damaged = new Map<string, number>();
   /** Journals with a damaged line. Nobody would ever read what was added behind it. */
   const unreadable = new Map<string, Error>();
-  const all = createLiveState<IncidentsState>({ incidents: {} }, INCIDENTS_TABLES);
+  const all = createLiveState<IncidentsState>({ incidents: {}, skipped: [] }, INCIDENTS_TABLES);
   let reading: Promise<void> = Promise.resolve();
 
   /** What was added since it was last read, by whomever. One after the other: every line is taken once. */
   function catchUp(id: string): Promise<void> {
     const next = reading.then(async () => {
-      const before = known.get(id);
+      const before = own.get(id);
       const { entries, end, damage } = await readIncidentEntries(dataFolder, id, before?.end ?? 0);
       if (damage !== null) unreadable.set(id, damage);
-      const [first, ...rest] = entries;
-      if (first === undefined && damage !== null) throw damage;
+      if (entries.length === 0 && damage !== null) throw damage;
       if (damage !== null) report(damage);
-      if (first === undefined) return;
-      const record = before
-        ? entries.reduce(applyIncidentEntry, before.record)
-        : rest.reduce(applyIncidentEntry, initialIncidentRecord(first));
-      const shown = before?.live ?? createLiveState<IncidentState>(record.state, INCIDENT_TABLES);
-      known.set(id, { record, live: shown, end });
-      shown.update(() => record.state);
-      all.update(({ incidents }) => ({ incidents: { ...incidents, [id]: record.state.incident } }));
+      if (entries.length === 0) return;
+      own.set(id, { entries: [...(before?.entries ?? []), ...entries], end });
+      show(id);
     });
     reading = next.catch(discardAs('reported'));
     return next;
   }
 
+  function readShared(ids: readonly string[]): void {
+    for (const id of ids) {
+      shared.set(id, team.logs('incident', id).map(parseSharedJournal));
+      show(id);
+    }
+    const skipped = [...shared].flatMap(([incidentId, journals]) =>
+      journals.flatMap(({ faults }) => faults.map((error) => ({ incidentId, error }))),
+    );
+    all.update((before) => ({ ...before, skipped }));
+  }
+
+  /** An incident that another console declared stays hidden until that line is here. */
+  function show(id: string): void {
+    const merged = mergeIncidentJournals(own.get(id)?.entries ?? [], options.machine, shared.get(id) ?? []);
+    if (merged === null) return;
+    const { state } = merged.record;
+    const live = known.get(id)?.live ?? createLiveState<IncidentState>(state, INCIDENT_TABLES);
+    known.set(id, { ...merged, live });
+    live.update(() => state);
+    all.update((before) => ({ ...before, incidents: { ...before.incidents, [id]: state.incident } }));
+  }
+
   async function look(): Promise<void> {
     for (const { id, bytes } of await listIncidents(dataFolder)) {
-      if (known.get(id)?.end === bytes || damaged.get(id) === bytes) continue;
+      if (own.get(id)?.end === bytes || damaged.get(id) === bytes) continue;
       await catchUp(id).catch((error: unknown) => {
         damaged.set(id, bytes); // left as it is, and said once
         report(error);
@@ -131,11 +154,9 @@ export async function createIncidents(options: IncidentsOptions): Promise<Incide
   async function write(id: string, events: readonly IncidentEvent[], atMs = clock.now()): Promise<void> {
     if (events.length === 0) return;
     if (unreadable.has(id)) throw unreadable.get(id)!;
-    await appendIncidentEntries(
-      dataFolder,
-      id,
-      events.map((event) => ({ ...event, atMs })),
-    );
+    const orderMs = known.get(id)?.nextOrderMs ?? 0;
+    const entries = events.map((event) => ({ ...event, atMs, ...(orderMs > atMs && { orderMs }) }));
+    await appendIncidentEntries(dataFolder, id, entries, !own.has(id));
     await catchUp(id);
   }
 
@@ -158,6 +179,8 @@ export async function createIncidents(options: IncidentsOptions): Promise<Incide
       .catch(report);
   }
 
+  lifetime.add(team.onChange((kind, ids) => kind === 'incident' && readShared(ids)));
+  readShared([...team.names('incident').keys()]);
   await look();
   const over = new AbortController();
   const looking = followJournals(clock, over.signal, () => look().catch(report));

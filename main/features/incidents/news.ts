@@ -2,7 +2,7 @@
 // at any time, also after a crash, and nothing is told twice.
 
 import { z } from 'zod';
-import type { AuditEntry } from '../../kit/audit/audit-log.ts';
+import { auditEntryKey, type AuditEntry } from '../../../shared/model/audit.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Health } from '../../../shared/model/health.ts';
 import { INCIDENT_LOOKBACK_MS, type IncidentTimelineEntry } from '../../../shared/model/alerting/incident.ts';
@@ -106,6 +106,7 @@ function runNews(record: IncidentRecord, run: RunSummary, seen: IncidentObservat
         ? { detail: run.reason || null }
         : { detailText: run.error && wordingToText(errorWording(run.error)) }),
       by: key === 'started' ? (run.startedBy ?? run.operator) : run.operator,
+      ...(run.console && { machine: run.console.machine }),
       runId: run.id,
     });
   const began = known === undefined ? [tell('running', 'started', run.startedMs)] : [];
@@ -120,19 +121,21 @@ const Hands = z.looseObject({ operator: z.string(), note: z.string() });
 function auditNews(record: IncidentRecord, entries: readonly AuditEntry[]): ObservedIncidentEvent[] {
   const { profileId } = record.state.incident;
   return entries.flatMap((entry) => {
-    const { number, at, action, target, result } = entry;
+    const { at, action, target, result, console } = entry;
+    const id = auditEntryKey(entry);
     const atMs = Date.parse(at);
     const hands = action === 'run.handOver' ? Hands.safeParse(entry.after).data : undefined;
     const isReported = hands === undefined && /^(run|incident)\./.test(action);
     const isOther = target !== profileId || isReported || result === 'started';
     // What was refused before changed nothing, and says nothing of the trouble.
     const isNoise = result !== 'done' && atMs < record.state.incident.declaredMs;
-    if (isOther || isNoise || atMs < incidentWindowStartMs(record) || record.seen.has(`audit:${number}`)) return [];
-    const subject = { kind: 'audit', id: String(number) } as const;
+    if (isOther || isNoise || atMs < incidentWindowStartMs(record) || record.seen.has(`audit:${id}`)) return [];
+    const subject = { kind: 'audit', id } as const;
+    const where = console && { machine: console.machine };
     return [
       hands === undefined
-        ? saw(subject, 'audit', atMs, 'unknown', audited(entry))
-        : saw(subject, 'run', atMs, 'unknown', handedOver(entry, hands)),
+        ? saw(subject, 'audit', atMs, 'unknown', { ...audited(entry), ...where })
+        : saw(subject, 'run', atMs, 'unknown', { ...handedOver(entry, hands), ...where }),
     ];
   });
 }

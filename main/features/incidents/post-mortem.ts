@@ -2,6 +2,7 @@
 
 import {
   INCIDENT_PHASES,
+  incidentLineAuthor,
   sortedIncidentTimeline,
   type IncidentState,
   type PostMortem,
@@ -10,6 +11,7 @@ import {
 import { formatDuration, type Language } from '../../../shared/text.ts';
 import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { type EngineTextKey, engineText } from '../../../shared/texts/texts.ts';
+import { personAndMachine } from '../../../shared/model/audit.ts';
 import * as md from '../../../shared/writers/markdown.ts';
 import { sanitiseUserMarkdown } from '../../kit/documents/typed-markdown.ts';
 
@@ -66,7 +68,7 @@ function factLines({ incident, people, measures }: IncidentState, words: Words, 
     ['incident.report.detect', duration(measures.detectMs)],
     ['incident.report.respond', duration(measures.respondMs)],
     ['incident.report.resolve', duration(measures.resolveMs)],
-    ['incident.report.declaredBy', incident.declaredBy],
+    ['incident.report.declaredBy', personAndMachine(incident.declaredBy, incident.machine)],
     ...(people.length === 0
       ? []
       : [
@@ -82,7 +84,7 @@ function factLines({ incident, people, measures }: IncidentState, words: Words, 
 function timelineTable(entries: readonly IncidentTimelineEntry[], words: Words, language: Language): md.Block {
   return md.table(
     [words('incident.report.time'), words('incident.report.what'), words('incident.report.by')],
-    entries.map((entry) => [moment(entry.atMs), sentence(entry, language), entry.by ?? '']),
+    entries.map((entry) => [moment(entry.atMs), sentence(entry, language), incidentLineAuthor(entry) ?? '']),
   );
 }
 
@@ -108,7 +110,10 @@ function checklist({ tasks }: IncidentState, language: Language): md.ListItem[] 
       .filter((task) => task.phase === phase)
       .map(({ id, done }) => {
         const what = translateEngineText({ key: `incident.task.${id}` }, language);
-        return { text: done === null ? what : `${what} (${done.by}, ${moment(done.atMs)})`, isChecked: done !== null };
+        return {
+          text: done === null ? what : `${what} (${personAndMachine(done.by, done.machine)}, ${moment(done.atMs)})`,
+          isChecked: done !== null,
+        };
       }),
   );
 }

@@ -13,4 +13,5 @@ export type IncidentsServices = Services<
   | 'library'
   | 'runbooks'
   | 'notifier'
+  | 'team'
 >;

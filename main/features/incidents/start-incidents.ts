@@ -1,7 +1,8 @@
 // Starts incidents and joins them with what they watch: the fleet's sessions, the runs and the audit log.
 
 import { AppError } from '../../../shared/errors.ts';
-import type { AuditEntry, AuditLog } from '../../kit/audit/audit-log.ts';
+import { machineName } from '../../kit/platform/process-table.ts';
+import type { AuditEntry } from '../../kit/audit/audit-log.ts';
 import type { Fleet } from '../../fleet/fleet.ts';
 import type { Session } from '../../fleet/session.ts';
 import { findRunbookInfo } from '../../runbooks/engine/runbook.ts';
@@ -29,6 +30,8 @@ async function startIncidents(engine: IncidentsServices): Promise<Incidents> {
   const shared = { dataFolder: host.paths.data, clock, lifetime, report };
   const incidents = await createIncidents({
     ...shared,
+    team: engine.team,
+    machine: machineName(),
     operator,
     contacts: () => engine.notifier.state.get().state.settings.alerts.contacts ?? [],
     profileName: (profileId) => fleet.profile(profileId).name,
@@ -44,16 +47,19 @@ async function startIncidents(engine: IncidentsServices): Promise<Incidents> {
     sessionOf,
     runs: runbooks.runs,
     changesServers: (runbookId) => findRunbookInfo(library, runbookId)?.effect !== 'read',
-    auditSince: auditSince(audit),
+    auditSince: auditSince(engine),
   });
   openIncidentOnFailedDrill(incidents, engine);
   return incidents;
 }
 
 /** Reads backwards from the end of the log, and no further than it must. */
-function auditSince(audit: AuditLog): (profileId: string, fromMs: number) => Promise<readonly AuditEntry[]> {
+function auditSince({
+  audit,
+  team,
+}: IncidentsServices): (profileId: string, fromMs: number) => Promise<readonly AuditEntry[]> {
   return async (profileId, fromMs) => {
-    const { entries } = await audit.search({ profileId, fromMs }, { limit: MAX_AUDIT_ENTRIES, cursor: null });
+    const { entries } = await audit.search({ profileId, fromMs }, { limit: MAX_AUDIT_ENTRIES, cursor: null, team });
     return entries;
   };
 }

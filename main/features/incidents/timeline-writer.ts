@@ -1,6 +1,7 @@
 // Writes the timelines of open incidents: events of the servers, runs, entries of the audit log. It watches a profile while one of its
-// incidents is open, and only reads. One console writes; when it ends, another takes over.
+// incidents is open, and only reads. On each machine one process writes; when it ends, another takes over.
 
+import { mkdir } from 'node:fs/promises';
 import type { Clock } from '../../../shared/clock.ts';
 import { discardAs } from '../../../shared/errors/discard.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
@@ -47,11 +48,10 @@ export function startIncidentTimelineWriter(options: IncidentTimelineOptions): v
   let wake: () => void = () => {};
 
   async function begin(id: string): Promise<Recording | undefined> {
+    const folder = incidentFolder(options.dataFolder, id);
+    await mkdir(folder, { recursive: true, mode: 0o700 }); // another console may have declared it
     // Not a lock on the journal itself: everybody adds to that.
-    const release = await tryAcquireWriterLock(
-      incidentFolder(options.dataFolder, id),
-      () => void recordings.delete(id),
-    );
+    const release = await tryAcquireWriterLock(folder, () => void recordings.delete(id));
     if (release === undefined) return undefined;
     const recording: Recording = { release, session: undefined, isWatching: false, unwatch: () => {} };
     recordings.set(id, recording);

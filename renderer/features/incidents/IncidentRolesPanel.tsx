@@ -9,6 +9,7 @@ import { sayText, useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
 import { formatTimeOrDateTime } from '../../words/format.ts';
 import { SaveOnBlurGroup, useSaveOnBlurDraft, callWithErrorToast } from './editing.tsx';
+import { personAndMachine } from '../../../shared/model/audit.ts';
 import en from './en.json';
 
 export function IncidentRolesPanel({ state }: { readonly state: IncidentState }) {
@@ -93,7 +94,10 @@ export function IncidentPhaseChecklist({ state }: { readonly state: IncidentStat
               />
               {done !== null && (
                 <p className="small ms-24">
-                  {t('checklist.doneBy', { name: done.by, when: formatTimeOrDateTime(done.atMs) })}
+                  {t('checklist.doneBy', {
+                    name: personAndMachine(done.by, done.machine),
+                    when: formatTimeOrDateTime(done.atMs),
+                  })}
                 </p>
               )}
             </li>

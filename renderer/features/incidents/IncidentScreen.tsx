@@ -26,6 +26,8 @@ import { callWithErrorToast, SaveOnBlurGroup, useSaveOnBlurDraft } from './editi
 import { recorderHref, type RecorderTimeRange } from '../recorder/range.ts';
 import { dateTimeText, parseDateTime } from '../../../shared/input/date-time.ts';
 import { profileDisplayName } from '../profiles/profile-name.ts';
+import { personAndMachine } from '../../../shared/model/audit.ts';
+import { SkippedLines } from './SkippedLines.tsx';
 import en from './en.json';
 
 export function IncidentScreen({ id: incidentId }: Pick<DetailScreenProps, 'id'>) {
@@ -78,6 +80,7 @@ function Incident({ state }: { readonly state: IncidentState }) {
           </>
         }
       />
+      <SkippedLines incidentId={incident.id} />
       <PhaseStepper state={state} />
       {view === 'post-mortem' ? (
         <PostMortem state={state} />
@@ -123,7 +126,7 @@ function Subtitle({ state: { incident } }: { readonly state: IncidentState }) {
           </>
         )}
       </span>
-      <span>{t('declaredBy', { name: incident.declaredBy })}</span>
+      <span>{t('declaredBy', { name: personAndMachine(incident.declaredBy, incident.machine) })}</span>
     </span>
   );
 }

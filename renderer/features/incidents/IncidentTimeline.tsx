@@ -15,6 +15,7 @@ import {
   TriangleAlert,
 } from 'lucide-react';
 import {
+  incidentLineAuthor,
   type IncidentState,
   sortedIncidentTimeline,
   type IncidentTimelineEntry,
@@ -85,7 +86,7 @@ export function IncidentTimeline({ state }: { readonly state: IncidentState }) {
         {shown.length === 0 && <p className="p-24 text-muted text-center">{t('timeline.empty')}</p>}
         <ol>
           {shown.map((entry) => (
-            <Line key={entry.id} entry={entry} isBefore={entry.atMs < declaredMs} />
+            <Line key={entry.id} entry={entry} isBefore={(entry.orderMs ?? entry.atMs) < declaredMs} />
           ))}
         </ol>
       </Scrollable>
@@ -99,7 +100,8 @@ const MILESTONES: ReadonlySet<IncidentTimelineEntry['kind']> = new Set(['phase',
 function Line({ entry, isBefore }: { readonly entry: IncidentTimelineEntry; readonly isBefore: boolean }) {
   const t = useWords(en);
   const { runbooks } = useRunbooks();
-  const { atMs, kind, health, detail, detailText, by, runId } = entry;
+  const { atMs, kind, health, detail, detailText, runId } = entry;
+  const by = incidentLineAuthor(entry);
   const Icon = ICONS[kind];
   const isNote = kind === 'note' && detail !== null;
   const more = isNote ? null : (detail ?? (detailText === null ? null : sayIncident(detailText)));

@@ -1,4 +1,4 @@
-// Every incident of this console, newest first, and the button that declares one.
+// Every incident of this console and its team, newest first, and the button that declares one.
 
 import { useState } from 'react';
 import { Siren } from 'lucide-react';
@@ -15,6 +15,8 @@ import { useNow } from '../../stores/now-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { DeclareIncidentDialog, SeverityTag } from './DeclareIncidentDialog.tsx';
 import { profileDisplayName } from '../profiles/profile-name.ts';
+import { personAndMachine } from '../../../shared/model/audit.ts';
+import { SkippedLines } from './SkippedLines.tsx';
 import en from './en.json';
 
 export function IncidentsScreen() {
@@ -39,6 +41,7 @@ export function IncidentsScreen() {
           </>
         }
       />
+      <SkippedLines />
       <StreamLoader stream={stream} onRetry={() => streamStore('incidents.watch', {}).retry()}>
         {({ incidents }) => {
           const newest = Object.values(incidents).sort((a, b) => b.declaredMs - a.declaredMs);
@@ -100,6 +103,11 @@ function IncidentTable({ incidents }: { readonly incidents: readonly IncidentSum
           cell: (one) => <Lasted incident={one} />,
         },
         {
+          id: 'by',
+          header: t('list.by'),
+          cell: ({ declaredBy, machine }) => <bdi>{personAndMachine(declaredBy, machine)}</bdi>,
+        },
+        {
           id: 'profile',
           header: t('list.profile'),
           width: '150px',
@@ -113,7 +121,7 @@ function IncidentTable({ incidents }: { readonly incidents: readonly IncidentSum
 /** From the declaration to its end; for open ones until now, in whole minutes. */
 function Lasted({ incident: { declaredMs, closedMs } }: { readonly incident: IncidentSummary }) {
   const nowMs = useNow();
-  if (closedMs !== null) return formatLocalisedDuration(closedMs - declaredMs);
+  if (closedMs !== null) return formatLocalisedDuration(Math.max(0, closedMs - declaredMs));
   const openMs = Math.max(0, nowMs - declaredMs);
   return formatLocalisedDuration(
     openMs < 60_000 ? Math.floor(openMs / 1000) * 1000 : Math.floor(openMs / 60_000) * 60_000,

@@ -1,8 +1,10 @@
 // An incident as data: what is wrong, how bad, who is at it, and everything the console saw and did while it was open.
 // Titles of the timeline are keys of shared/texts (`event.…`, `problem.…`, `incident.…`).
 
+import type { ErrorData } from '../../errors.ts';
 import type { Text } from '../../text.ts';
 import type { Health } from '../health.ts';
+import { personAndMachine } from '../audit.ts';
 
 /** In this order; going back is allowed. */
 export const INCIDENT_PHASES = ['detect', 'assess', 'respond', 'resolve', 'post-mortem'] as const;
@@ -35,7 +37,7 @@ export interface IncidentTask {
   readonly id: string;
   readonly phase: IncidentPhase;
   /** Null: not ticked. */
-  readonly done: { readonly atMs: number; readonly by: string } | null;
+  readonly done: { readonly atMs: number; readonly by: string; readonly machine?: string } | null;
 }
 
 export interface IncidentAction {
@@ -54,21 +56,25 @@ export interface PostMortem {
   readonly actions: readonly IncidentAction[];
 }
 
-export type IncidentTimelineKind =
-  | 'event' // a change the console saw on the servers
-  | 'problem' // one appeared, or cleared
-  | 'run'
-  | 'audit'
-  | 'note'
-  | 'phase'
-  | 'severity'
-  | 'task'
-  | 'incident'; // declared, changed, closed, opened again; the console began to watch
+export const INCIDENT_TIMELINE_KINDS = [
+  'event', // a change the console saw on the servers
+  'problem', // one appeared, or cleared
+  'run',
+  'audit',
+  'note',
+  'phase',
+  'severity',
+  'task',
+  'incident', // declared, changed, closed, opened again; the console began to watch
+] as const;
+export type IncidentTimelineKind = (typeof INCIDENT_TIMELINE_KINDS)[number];
 
 export interface IncidentTimelineEntry {
   readonly id: string;
   /** When it happened; it may have been written down later. */
   readonly atMs: number;
+  /** Where it stands in the timeline, if its console's clock would put it before a line that it follows. */
+  readonly orderMs?: number;
   readonly kind: IncidentTimelineKind;
   /** Of the kind `phase`: the one that was entered. */
   readonly phase?: IncidentPhase;
@@ -78,6 +84,8 @@ export interface IncidentTimelineEntry {
   readonly detail: string | null;
   readonly detailText: Text | null;
   readonly by: string | null;
+  /** Where that person worked. Absent while the incident has the lines of this console alone. */
+  readonly machine?: string;
   readonly runId: string | null;
 }
 
@@ -98,6 +106,8 @@ export interface IncidentSummary {
   readonly resolvedMs: number | null;
   readonly closedMs: number | null;
   readonly declaredBy: string;
+  /** The machine of the declaration. Absent while the incident has the lines of this console alone. */
+  readonly machine?: string;
 }
 
 /** Milliseconds; null while it is not known yet. */
@@ -126,6 +136,8 @@ export const INCIDENT_TABLES = ['tasks', 'timeline'] as const satisfies readonly
 
 export interface IncidentsState {
   readonly incidents: Readonly<Record<string, IncidentSummary>>;
+  /** Lines of other consoles that are unreadable or missing. */
+  readonly skipped: readonly { readonly incidentId: string; readonly error: ErrorData }[];
 }
 
 export const INCIDENTS_TABLES = ['incidents'] as const satisfies readonly (keyof IncidentsState)[];
@@ -139,7 +151,14 @@ export function incidentResponseTimes(incident: IncidentSummary): IncidentRespon
   };
 }
 
+/** Null for what the servers did. A line that a console wrote of itself has a machine and no person. */
+export function incidentLineAuthor({ by, machine }: Pick<IncidentTimelineEntry, 'by' | 'machine'>): string | null {
+  return by === null ? (machine ?? null) : personAndMachine(by, machine);
+}
+
 /** Oldest first; what was written down first comes first within a millisecond. */
 export function sortedIncidentTimeline(timeline: IncidentState['timeline']): IncidentTimelineEntry[] {
-  return Object.values(timeline).sort((a, b) => a.atMs - b.atMs || Number(a.id) - Number(b.id));
+  return Object.values(timeline).sort(
+    (a, b) => (a.orderMs ?? a.atMs) - (b.orderMs ?? b.atMs) || Number(a.id) - Number(b.id),
+  );
 }

@@ -15,6 +15,7 @@ export type ClassroomServices = SchoolServices<
   | 'runbooks'
   | 'contextOf'
   | 'notifier'
+  | 'team'
   | 'alerts'
   | 'recallWith'
   | 'setOutlook'

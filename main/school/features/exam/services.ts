@@ -15,6 +15,7 @@ export type ExamServices = SchoolServices<
   | 'runbooks'
   | 'contextOf'
   | 'notifier'
+  | 'team'
   | 'alerts'
   | 'recallWith'
   | 'setOutlook'

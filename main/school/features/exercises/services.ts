@@ -15,6 +15,7 @@ export type ExercisesServices = SchoolServices<
   | 'runbooks'
   | 'contextOf'
   | 'notifier'
+  | 'team'
   | 'alerts'
   | 'recallWith'
   | 'setOutlook'
