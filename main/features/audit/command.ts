@@ -77,8 +77,7 @@ export function registerAudit(program: Command): void {
         if (session.options.profile !== undefined) await findProfile(session); // a mistyped name must not pass for an intact team
         const verdict = await verify(session, await catchUp(session));
         session.printer.result(verdict, () => [...verdictLines(verdict), ...teamLines(verdict.team)]);
-        if (!verdict.ok || verdict.team?.status === 'broken') return EXIT.failed;
-        return verdict.team?.status === 'unread' ? EXIT.incomplete : EXIT.done;
+        return verdict.ok && (verdict.team?.status ?? 'intact') === 'intact' ? EXIT.done : EXIT.failed;
       }),
     );
   addWorkerLocationOptions(audit.command('accept'))

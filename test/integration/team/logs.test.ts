@@ -32,8 +32,9 @@ async function consoleOf(operator: string, id: string, aheadMs: number) {
   const clock = clockAhead();
   clock.skip(aheadMs);
   const folder = await servers.newFolder('console');
-  const started = await startConsole({ lifetime: servers.lifetime, folder, operator, clock, profile: profileOf(id) });
-  return { ...started, sync: () => started.engine.team.sync(id) };
+  const lifetime = servers.lifetime.child(operator);
+  const started = await startConsole({ lifetime, folder, operator, clock, profile: profileOf(id) });
+  return { ...started, lifetime, sync: () => started.engine.team.sync(id) };
 }
 
 const day = await consoleOf('day', 'shop', 5 * 60_000);
@@ -98,15 +99,17 @@ test('the audit log and its export have all consoles, and its check names what i
   const history = join(store, 'history');
   const newer = join(history, `${'f'.repeat(20)}.00000001-00000001.00000000.jsonl`);
   await writeFile(newer, '{"version":99}\n');
-  assertExit(await auditor.marsad('audit', 'verify'), 7);
+  const unread = await auditor.marsad('audit', 'verify', '--json');
+  assertExit(unread, 4);
+  assert.equal(JSON.parse(unread.stdout).team.status, 'unread');
   await rm(newer);
 
   const logFile = join(day.host.paths.data, 'audit', 'audit.jsonl');
   await writeFile(logFile, (await readFile(logFile, 'utf8')).replace('SEV2 Slow', 'SEV4 Nothing'));
   await day.sync();
   const { ownId } = (await night.sync())!;
-  const [first] = (await readdir(history)).filter((name) => name.startsWith(ownId!)).sort();
-  await rm(join(history, first!));
+  await night.lifetime.dispose(); // a console that is open sends a missing file again
+  for (const name of await readdir(history)) if (name.startsWith(`${ownId}.00000001-`)) await rm(join(history, name));
   const result = await auditor.marsad('audit', 'verify', '--json');
   assertExit(result, 4);
   const { ok, team } = JSON.parse(result.stdout);
