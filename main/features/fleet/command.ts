@@ -1,6 +1,7 @@
 // `marsad fleet`: the whole board in one page; what is wrong first.
 
 import { Option, type Command } from 'commander';
+import type { LeaseHolder } from '../../../shared/contract/runs.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { FleetSubsystem } from '../../../shared/model/health.ts';
 import { MONGO_FIGURES } from '../../../shared/model/mongo.ts';
@@ -34,10 +35,12 @@ import { escapeForTerminal } from '../../terminal/printable.ts';
 import { styleTerminalText } from '../../terminal/printer.ts';
 import { isBoardComplete, readFleet } from '../../terminal/choose-profile.ts';
 import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
+import { catchUpWithTeam } from '../../terminal/team.ts';
 import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { errorLines, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { isCriticalOrUnread, showAllConnections } from './board/all-connections.ts';
 import { checkOfferedPlans, cureView, problemLines, type PlanVerdicts } from './board/cures.ts';
+import { holderLine, readHolders } from './board/lease-holders.ts';
 import { explainStartLog } from './board/start-log.ts';
 import { awaitNextFleetState, formatLastReadTime, repeatUntilInterrupted, untilDiagnosed } from './board/watch.ts';
 import { marsadCommand } from '../../../shared/writers/marsad-command.ts';
@@ -105,6 +108,7 @@ const SHAPE: JsonOutputShape<Board> = {
     'continuous',
   ),
   openRuns: [jsonOutputFields('runId', 'runbookId', 'status', 'startedMs')],
+  runningNow: [jsonOutputFields('runId', 'runbookId', 'operator', 'host')],
 };
 
 interface FleetOptions extends ViewCommandOptions {
@@ -128,13 +132,18 @@ export function registerFleet(program: Command): void {
       return watch ? watchBoard(session) : undefined;
     },
     async read(session, { dismiss }, _words, preview) {
-      let fleet = await readFleet(session, isBoardComplete, (first) => boardOf(session, first).then(preview));
+      let fleet = await readFleet(session, isBoardComplete, (first) => boardOf(session, first, null).then(preview));
+      const holders = readHolders(session, fleet.profile.id);
       fleet = await untilDiagnosed(session, fleet);
       if (dismiss !== undefined) {
         await session.app.call('fleet.dismiss', { profileId: fleet.profile.id, problemId: dismiss });
         fleet = await awaitNextFleetState(session, fleet);
       }
-      return boardOf(session, fleet, await checkOfferedPlans(session, fleet));
+      const verdicts = await checkOfferedPlans(session, fleet);
+      const board = await boardOf(session, fleet, await holders, verdicts);
+      if (!board.openRuns.some(({ status }) => status === 'interrupted')) return board;
+      await catchUpWithTeam(session); // a colleague may have taken that run over
+      return boardOf(session, fleet, board.runningNow, verdicts);
     },
     exitCode: ({ fleet }) => (isCriticalOrUnread(fleet) ? EXIT.critical : EXIT.done),
     lines: boardLines,
@@ -145,13 +154,19 @@ export function registerFleet(program: Command): void {
     .addOption(new Option('--log <file>', t('help.fleet.log')).conflicts(['all', 'watch']));
 }
 
-async function boardOf(session: AppSession, fleet: FleetState, verdicts: PlanVerdicts = new Map()) {
+async function boardOf(
+  session: AppSession,
+  fleet: FleetState,
+  runningNow: readonly LeaseHolder[] | null,
+  verdicts: PlanVerdicts = new Map(),
+) {
   const { runs } = await awaitStreamState(session, 'runs.watch', {});
   const sets = await awaitStreamState(session, 'backups.watch', { profileId: fleet.profile.id });
   return {
     ...fleetView(fleet, verdicts),
     verdicts,
     openRuns: openRunsOf(fleet.profile.id, Object.values(runs)),
+    runningNow,
     fleet,
     sets,
   };
@@ -160,7 +175,7 @@ async function boardOf(session: AppSession, fleet: FleetState, verdicts: PlanVer
 async function watchBoard(session: AppSession): Promise<ExitCode> {
   let fleet = await readFleet(session, isBoardComplete);
   return repeatUntilInterrupted(session, async () => {
-    const board = await boardOf(session, fleet);
+    const board = await boardOf(session, fleet, await readHolders(session, fleet.profile.id));
     const draw = createTerminalRenderer(spokenLanguage());
     session.printer.frame(pickJsonOutputFields(board, SHAPE as AnyJsonOutputShape), () => [
       formatLastReadTime(fleet.clock.atMs),
@@ -171,10 +186,11 @@ async function watchBoard(session: AppSession): Promise<ExitCode> {
 }
 
 function boardLines(
-  { fleet, redis, mongo, sets, openRuns, verdicts }: Board,
+  { fleet, redis, mongo, sets, openRuns, runningNow, verdicts }: Board,
   draw: TerminalRenderer,
 ): readonly string[] {
   const { name, environment, readOnly } = fleet.profile;
+  const hasStore = Object.keys(sets.stores).length > 0;
   const area = (of: FleetSubsystem, lines: () => readonly string[]) => areaLines(fleet, of, draw, lines);
   const facts = ({ about, figures, details }: ServerFacts) => [
     draw.say(about),
@@ -187,6 +203,10 @@ function boardLines(
     ...(fleet.unreadEvents ? [t('fleet.unreadEvents', { events: fleet.unreadEvents })] : []),
     '',
     ...draw.section('fleet.problems', problemLines(fleet, verdicts, draw)),
+    ...draw.section(
+      'fleet.runningNow',
+      (runningNow ?? []).map((holder) => holderLine(holder, hasStore, draw)),
+    ),
     ...draw.section('fleet.openRuns', openRuns.map(openRunLine(draw))),
     ...area('redis', () => [
       ...facts(redisFacts(fleet)),
@@ -238,12 +258,12 @@ export function fleetView(fleet: FleetState, verdicts: PlanVerdicts = new Map())
 
 const OPEN = ['interrupted', 'waiting', 'paused'] as const;
 
-/** Runs that wait for somebody. */
+/** Runs of this machine that wait for somebody. The copy of the team's history may be old, so it is not asked. */
 function openRunsOf(profileId: string, runs: readonly RunSummary[]) {
   return runs
-    .flatMap(({ id: runId, runbookId, profileId: own, status, startedMs }) => {
+    .flatMap(({ id: runId, runbookId, profileId: own, status, startedMs, console }) => {
       const open = OPEN.find((one) => one === status);
-      return open === undefined || own !== profileId ? [] : [{ runId, runbookId, status: open, startedMs }];
+      return open === undefined || own !== profileId || console ? [] : [{ runId, runbookId, status: open, startedMs }];
     })
     .sort((a, b) => a.startedMs - b.startedMs);
 }
