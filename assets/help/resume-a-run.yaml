@@ -13,6 +13,10 @@ steps:
     go: '#/runs'
   - en: Choose a recovery option. Resuming finishes the run, undoing cleans up what its plan lists, and stopping changes nothing.
     ar: اختر كيف ينتهي. الاستئناف يكمل الباقي، والتراجع يزيل ما لم يكتمل، والإيقاف لا يمس شيئًا.
+  - en: A run of another console shows its plan first. If you are asked, compare the console's id with your colleague, and press **Trust this console**.
+    ar: إذا كان التنفيذ من جهاز آخر فستظهر خطته أولًا. إن طُلب منك فطابق معرّف الجهاز مع زميلك، ثم اضغط **الوثوق بهذا الجهاز**.
+  - en: For a run that was handed over to you, press **Take over and answer**.
+    ar: إذا سُلِّم التنفيذ إليك فاضغط **الاستلام والإجابة**.
 commands:
   - run: marsad runs ways <run>
     en: Shows each recovery option with its plan.

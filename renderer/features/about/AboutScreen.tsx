@@ -1,6 +1,7 @@
 // Which console this is, where it keeps things, what is running, and its release notes.
 
 import { isRunActive } from '../../../shared/model/run.ts';
+import { Code } from '../../components/Code.tsx';
 import { NameValueList } from '../../components/MetricTile.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { useAppInfo } from '../../stores/use-app-info.ts';
@@ -14,7 +15,14 @@ export function AboutScreen() {
   const info = useAppInfo();
   const lab = useStream('lab.watch', {}, ({ data }) => data?.lab);
   const runs = useStream('runs.watch', {}, ({ data }) => Object.values(data?.runs ?? {}));
-  const underWay = runs.filter(({ status }) => isRunActive(status)).map(({ id, runbookId }) => `${runbookId} (${id})`);
+  const ownId = useStream(
+    'team.watch',
+    {},
+    ({ data }) => Object.values(data?.connections ?? {}).find((each) => each.ownId)?.ownId,
+  );
+  const underWay = runs
+    .filter(({ status, console }) => isRunActive(status) && !console)
+    .map(({ id, runbookId }) => `${runbookId} (${id})`);
   return (
     <ScreenBody>
       <ScreenHeader title={t('screen')} subtitle={t('subtitle')} />
@@ -22,6 +30,7 @@ export function AboutScreen() {
         <NameValueList
           facts={[
             [t('version'), info?.commit ? `${info.version} (${info.commit})` : info?.version],
+            ...(ownId ? [[t('consoleId'), <Code key="id">{ownId}</Code>] as const] : []),
             [t('licence'), info?.licence],
             [t('platform'), info?.platform],
             [t('settings'), info?.paths.settings],

@@ -26,7 +26,8 @@ export function RunActions({ state, rows, texts }: RunActionsProps) {
   const t = useWords(en);
   const [isHandingOver, setIsHandingOver] = useState(false);
   const { run } = state;
-  const goesOn = isRunActive(run.status);
+  // Only the console that has the run can steer it.
+  const goesOn = isRunActive(run.status) && !run.console;
   return (
     <>
       <RunMenu state={state} rows={rows} texts={texts} />
@@ -35,7 +36,7 @@ export function RunActions({ state, rows, texts }: RunActionsProps) {
           {t('handOver')}
         </Button>
       )}
-      {run.status === 'paused' ? (
+      {goesOn && run.status === 'paused' ? (
         <ContinueButton state={state} />
       ) : (
         goesOn && <PauseButton key={run.status} state={state} />

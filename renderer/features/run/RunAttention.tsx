@@ -9,7 +9,8 @@ import { sayText, useWords } from '../../words/words.ts';
 import { parseRoute, href, useRoute } from '../../route.ts';
 import { runbooksStore, useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { newlyWaitingRuns, runsNeedingAttention } from './run-list.ts';
+import { isOneOf, newlyWaitingRuns, runsNeedingAttention, waitsForReader } from './run-list.ts';
+import { useOwnNames } from './team/people.ts';
 import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Banner } from '../../components/States.tsx';
@@ -17,13 +18,14 @@ import en from './en.json';
 import { shownRunStatus } from '../../../shared/model/runs/shown-run.ts';
 
 export function useRunsNeedingAttention(): readonly RunSummary[] {
-  return runsNeedingAttention(useStream('runs.watch', {}, ({ data }) => data?.runs) ?? {});
+  return runsNeedingAttention(useStream('runs.watch', {}, ({ data }) => data?.runs) ?? {}, useOwnNames());
 }
 
 /** Returns the prefix of the page title while a run waits for an answer, and otherwise an empty string. */
 export function useWaitingRunTitlePrefix(): string {
   const t = useWords(en);
-  return useRunsNeedingAttention().some((run) => run.status === 'waiting') ? `${t('attention.title')} · ` : '';
+  const ownNames = useOwnNames();
+  return useRunsNeedingAttention().some((run) => waitsForReader(run, ownNames)) ? `${t('attention.title')} · ` : '';
 }
 
 /** The toast is delayed by this time, because a user who starts a run is taken to its screen and then needs no toast. */
@@ -34,19 +36,27 @@ export function useWaitingRunToast(): void {
   const t = useWords(en);
   const runs = useStream('runs.watch', {}, ({ data }) => data?.runs);
   useRunbooks(Object.values(runs ?? {}).some(({ endedMs }) => endedMs === null));
+  const ownNames = useOwnNames();
   const before = useRef<Readonly<Record<string, RunSummary>> | null>(null);
   useEffect(() => {
     if (runs === undefined) return;
-    for (const run of newlyWaitingRuns(before.current, runs)) {
+    for (const run of newlyWaitingRuns(before.current, runs, ownNames)) {
       setTimeout(() => {
         const texts = findRunbook(runbooksStore.getState().runbooks, runbookIdOfRun(run))?.texts;
         const { screen, id } = parseRoute(window.location.hash);
         if (screen === 'runs' && id === run.id) return;
-        showToast({ health: 'attention', text: t('attention.waiting', { title: sayText(run.title, texts) }) });
+        showToast({ health: 'attention', text: t(waitingKeyOf(run, ownNames), { title: sayText(run.title, texts) }) });
       }, MESSAGE_AFTER_MS);
     }
     before.current = runs;
-  }, [runs, t]);
+  }, [runs, ownNames, t]);
+}
+
+/** A run that this console has handed over stays in sight here until the colleague takes it. */
+export function waitingKeyOf({ console, operator, awaitsAnswer }: RunSummary, ownNames: readonly string[]) {
+  const isReaders = ownNames.length === 0 || isOneOf(ownNames, operator);
+  if (awaitsAnswer && !isReaders) return 'attention.waitingFor';
+  return console && console.operator !== operator ? 'attention.handedOver' : 'attention.waiting';
 }
 
 /** A run waits since its newest step began, which may be hours after its start. */
@@ -64,6 +74,7 @@ function StandingSince({ run }: { readonly run: RunSummary }) {
 export function RunAttentionBanner() {
   const t = useWords(en);
   const route = useRoute();
+  const ownNames = useOwnNames();
   // The banner omits the run whose screen is open, because that screen shows its status already.
   const standing = useRunsNeedingAttention().filter((run) => !(route.screen === 'runs' && route.id === run.id));
   const [run, ...others] = standing;
@@ -75,7 +86,8 @@ export function RunAttentionBanner() {
     <Banner tone="attention" Icon={CirclePause} role="status">
       <span className="flex-1 min-w-200">
         <strong>
-          {t(shownRunStatus(run) === 'waiting' ? 'attention.waiting' : `attention.${run.status}`, {
+          {t(shownRunStatus(run) === 'waiting' ? waitingKeyOf(run, ownNames) : `attention.${run.status}`, {
+            operator: run.operator,
             title: sayText(run.title, texts),
           })}
         </strong>{' '}
@@ -88,7 +100,9 @@ export function RunAttentionBanner() {
           {t('attention.more', { count: others.length })}
         </a>
       )}
-      <ButtonLink href={href('runs', run.id)}>{t(`attention.open.${run.status}`)}</ButtonLink>
+      <ButtonLink href={href('runs', run.id)}>
+        {t(`attention.open.${run.console && run.awaitsAnswer ? 'waiting' : run.status}`)}
+      </ButtonLink>
     </Banner>
   );
 }

@@ -1,6 +1,12 @@
 // Where the run stands, in one sentence that is always in the same place: what it does now, or how it ended and what to do next.
 
-import { isRunFinished, type RunbookInfo, type RunState, type StepKind } from '../../../shared/model/run.ts';
+import {
+  isRunActive,
+  isRunFinished,
+  type RunbookInfo,
+  type RunState,
+  type StepKind,
+} from '../../../shared/model/run.ts';
 import { HEALTH_BY_RUN_STATUS } from '../../../shared/model/runs/run-health.ts';
 import { judgeRun } from '../../../shared/model/runs/verdict.ts';
 import { HealthIcon } from '../../components/Health.tsx';
@@ -10,7 +16,9 @@ import { formatLocalisedDuration } from '../../words/format.ts';
 import { translateError, sayText, type UiTranslator, useWords } from '../../words/words.ts';
 import { rerunHref } from '../runbooks/plan-address.ts';
 import { countSteps, type StepRow } from './step-rows.ts';
+import { usePersonAt } from './team/people.ts';
 import en from './en.json';
+import teamEn from './team/en.json';
 import { NextSteps } from './outcome/NextSteps.tsx';
 import { Advice } from '../../components/advice/Advice.tsx';
 
@@ -31,6 +39,9 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
   const { run } = state;
   const { title, text } = useSentence(state, rows, texts, nowMs);
   const t = useWords(en);
+  const team = useWords(teamEn);
+  const who = usePersonAt()(run.operator, run.console);
+  const isElsewhere = run.console !== undefined && isRunActive(run.status) && !state.outage;
   // Nobody may take it for a run that goes on by itself.
   const isStuck = run.status === 'waiting' || run.status === 'interrupted';
   const hasDoubt = run.status === 'done' && judgeRun(state).findings.length > 0;
@@ -53,7 +64,7 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
         )}
         <p className={conclusion && status === 'done' && !hasDoubt ? 'text-muted' : 'font-semibold'}>{title}</p>
         <p className={`${conclusion ? '' : 'min-h-19'} text-muted whitespace-pre-line wrap-break-word`}>
-          <Advice>{text}</Advice>
+          {isElsewhere ? team('has', { who }) : <Advice>{text}</Advice>}
         </p>
         <NextSteps state={state} texts={texts} />
       </div>
@@ -72,6 +83,7 @@ function useSentence(
   nowMs: number,
 ): { readonly title: string; readonly text: string } {
   const t = useWords(en);
+  const team = useWords(teamEn);
   const { run } = state;
   const took = Math.max(0, (run.endedMs ?? nowMs) - run.startedMs);
   const runningAt = rows.findIndex((row) => row.status === 'running');
@@ -163,10 +175,12 @@ function useSentence(
     case 'stopped':
       return { title: t('banner.stopped'), text: t('banner.stoppedText') };
     case 'interrupted': {
-      if (run.awaitsAnswer) return { title: t('banner.awaits'), text: t('banner.awaitsText') };
+      const from = run.console && { machine: run.console.machine, operator: run.operator };
+      if (run.awaitsAnswer)
+        return { title: t('banner.awaits'), text: from ? team('awaitsText', from) : t('banner.awaitsText') };
       const { done, total, unknown } = countSteps(rows);
       return {
-        title: translateError(error).message ?? t('banner.interrupted'),
+        title: translateError(error).message ?? (from ? team('gone', from) : t('banner.interrupted')),
         text: sentence(
           t('banner.interruptedText', { done, total }),
           unknown > 0 ? t('banner.interruptedUnknown', { count: unknown }) : undefined,

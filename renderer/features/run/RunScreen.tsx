@@ -37,7 +37,8 @@ import { RunAftermath } from './RunAftermath.tsx';
 import { RunBanner } from './RunBanner.tsx';
 import { RunSteps } from './RunSteps.tsx';
 import { RunMetricsPanel } from './RunMetricsPanel.tsx';
-import { RunRecoveryPanel } from './ways/RunRecoveryPanel.tsx';
+import { usePersonAt } from './team/people.ts';
+import { isTakenOver, RunRecoveryPanel } from './ways/RunRecoveryPanel.tsx';
 import { WorkerUnreachableNotice, WorkerLocationTag } from './worker/WorkerParts.tsx';
 import { type RunStatusSnapshot, stepStatusChanges, type StepRow, stepRows, countSteps } from './step-rows.ts';
 import en from './en.json';
@@ -102,7 +103,7 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
       <LayoutColumn className="last:*:flex-auto last:*:shrink-0">
         {!showsMetrics && <RunMetricsPanel state={state} nowMs={nowMs} texts={texts} />}
         <RunNotes state={state} texts={texts} drafts={drafts} />
-        <PlanChangesPanel plan={plan} texts={texts} />
+        {!isTakenOver(state) && <PlanChangesPanel plan={plan} texts={texts} />}
       </LayoutColumn>
     </LayoutColumns>
   );
@@ -125,9 +126,9 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
         }
       />
       <RunBanner state={state} rows={rows} texts={texts} nowMs={nowMs} />
-      {state.conclusion?.newUsers && <NewPasswords key={run.id} run={run} />}
+      {state.conclusion?.newUsers && !run.console && <NewPasswords key={run.id} run={run} />}
       {replaced && <StaleCaches run={run} replaced={replaced} />}
-      {run.status === 'waiting' && <LabMachines />}
+      {run.status === 'waiting' && !run.console && <LabMachines />}
       {(state.outputs['revert'] === state.run.id || hasUndoConflicts(state)) && state.run.endedMs !== null && (
         <RevertResult state={state} />
       )}
@@ -227,10 +228,11 @@ function Trail({ state: { run } }: Pick<HeadProps, 'state'>): ReactNode {
 
 function Title({ state: { run }, texts }: HeadProps): ReactNode {
   const t = useWords(en);
+  const personAt = usePersonAt();
   return (
     <>
       {sayText(run.title, texts)} {run.dryRun && <Tag tone="information">{t('dryRun')}</Tag>}{' '}
-      <WorkerLocationTag run={run} />
+      <WorkerLocationTag run={run} /> {run.console && <Tag>{personAt(run.console.operator, run.console)}</Tag>}
     </>
   );
 }

@@ -84,7 +84,7 @@ function More({ row, state, texts, drafts }: Omit<RunStepsProps, 'rows'> & { rea
       )}
       <RunNoteList notes={notes} />
       {row.wasReached && <OfferedRunbooks state={state} offers={row.planned.offers ?? []} />}
-      {isWaiting && (
+      {isWaiting && !state.run.console && (
         <div className="mt-6 px-24">
           <ManualStepAnswerBar state={state} row={row} texts={texts} drafts={drafts} />
         </div>

@@ -16,6 +16,8 @@ import { Notice } from '../../components/States.tsx';
 import { useStream } from '../../stores/use-stream.ts';
 import { countSteps, stepRows } from './step-rows.ts';
 import { WorkerLocationTag } from './worker/WorkerParts.tsx';
+import { waitingKeyOf } from './RunAttention.tsx';
+import { useOwnNames, usePersonAt } from './team/people.ts';
 import en from './en.json';
 import workerEn from './worker/en.json';
 import { shownRunStatus, type ShownRunStatus } from '../../../shared/model/runs/shown-run.ts';
@@ -72,7 +74,17 @@ export function RunTable({ caption, runs, hearsWorker = false }: RunTableProps) 
           cell: (run) =>
             run.endedMs === null ? '' : formatLocalisedDuration(Math.max(0, run.endedMs - run.startedMs)),
         },
-        { id: 'operator', header: t('list.operator'), width: '120px', cell: (run) => run.operator },
+        {
+          id: 'operator',
+          header: t('list.operator'),
+          width: '140px',
+          cell: ({ operator, console }) => (
+            <>
+              {operator}
+              {console && <span className="small block wrap-anywhere">{console.machine}</span>}
+            </>
+          ),
+        },
         {
           id: 'reason',
           header: t('list.reason'),
@@ -113,17 +125,23 @@ export function RunStatusLabel({ status }: { readonly status: ShownRunStatus }) 
 export function InterruptedRun({ run }: { readonly run: RunSummary }) {
   const t = useWords(en);
   const texts = useRunbook(runbookIdOfRun(run))?.texts;
+  const ownNames = useOwnNames();
+  const personAt = usePersonAt();
   const state = useStream('run.watch', { runId: run.id }, ({ data }) => data);
   return (
     <Notice
       health="attention"
-      title={t(run.awaitsAnswer ? 'attention.waiting' : 'list.interruptedTitle', { title: sayText(run.title, texts) })}
+      title={t(run.awaitsAnswer ? waitingKeyOf(run, ownNames) : 'list.interruptedTitle', {
+        operator: run.operator,
+        title: sayText(run.title, texts),
+      })}
       action={
         <ButtonLink kind="primary" href={href('runs', run.id)}>
-          {t('list.decide')}
+          {t(run.console && run.awaitsAnswer ? 'attention.open.waiting' : 'list.decide')}
         </ButtonLink>
       }
     >
+      {run.console && `${personAt(run.console.operator, run.console)} · `}
       <RelativeTime atMs={run.startedMs} />
       {' · '}
       {state === undefined

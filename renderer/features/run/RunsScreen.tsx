@@ -13,9 +13,10 @@ import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useProfileId, useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { interruptedRuns, recentRuns } from './run-list.ts';
+import { interruptedRuns, mergeWorkerRuns, recentRuns } from './run-list.ts';
 import { InterruptedRun, RunTable } from './RunTable.tsx';
 import { RefreshWorkerRunsButton, WorkerConnectionNotice } from './worker/WorkerParts.tsx';
+import { HistoryNotice } from './team/TeamNotices.tsx';
 import en from './en.json';
 
 export function RunsScreen() {
@@ -25,6 +26,7 @@ export function RunsScreen() {
   const profile = useSelectedProfileRow()?.profile;
   const workers = useStream('workers.watch', {}, ({ data }) => data);
   const contact = workers?.contacts[profileId ?? ''];
+  const hearsWorker = contact?.status === 'connected';
   const { older, hasAll, showOlder } = useOlderRuns(profileId);
   return (
     <ScreenBody>
@@ -39,9 +41,11 @@ export function RunsScreen() {
         }
       />
       <WorkerConnectionNotice contact={contact} />
+      {profileId !== null && <HistoryNotice profileId={profileId} />}
       <StreamLoader stream={stream} onRetry={() => streamStore('runs.watch', {}).retry()}>
         {(own) => {
-          const runs = { ...Object.fromEntries(older.map((run) => [run.id, run])), ...workers?.runs, ...own.runs };
+          const known = { ...Object.fromEntries(older.map((run) => [run.id, run])), ...own.runs };
+          const runs = mergeWorkerRuns(known, workers?.runs ?? {}, hearsWorker);
           const mayHaveOlder = !hasAll && Object.keys(own.runs).length >= RECENT_RUNS;
           const recent = recentRuns(runs, profileId);
           const interrupted = interruptedRuns(runs, profileId);
@@ -63,7 +67,7 @@ export function RunsScreen() {
                     action={<ButtonLink href={href('runbooks')}>{t('list.emptyAction')}</ButtonLink>}
                   />
                 ) : (
-                  <RunTable caption={t('list.all')} runs={recent} hearsWorker={contact?.status === 'connected'} />
+                  <RunTable caption={t('list.all')} runs={recent} hearsWorker={hearsWorker} />
                 )}
               </Panel>
             </>

@@ -1,7 +1,14 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import type { RunStatus, RunSummary } from '../../../shared/model/run.ts';
-import { interruptedRuns, lastRunOf, newlyWaitingRuns, recentRuns, runsNeedingAttention } from './run-list.ts';
+import {
+  interruptedRuns,
+  lastRunOf,
+  namesOfOperator,
+  newlyWaitingRuns,
+  recentRuns,
+  runsNeedingAttention,
+} from './run-list.ts';
 
 const run = (id: string, startedMs: number, more: object = {}) => ({
   id,
@@ -37,17 +44,33 @@ const runs = (...statuses: RunStatus[]): Record<string, RunSummary> =>
   );
 
 test('what waits for an answer comes before what was interrupted, and that before what is paused', () => {
-  const ids = runsNeedingAttention(runs('paused', 'done', 'interrupted', 'running', 'waiting', 'waiting')).map(
+  const ids = runsNeedingAttention(runs('paused', 'done', 'interrupted', 'running', 'waiting', 'waiting'), []).map(
     ({ id }) => id,
   );
   assert.deepEqual(ids, ['r5', 'r4', 'r2', 'r0']);
 });
 
 test('a run is news once, when it begins to wait', () => {
-  assert.deepEqual(newlyWaitingRuns(null, runs('waiting')), []);
+  assert.deepEqual(newlyWaitingRuns(null, runs('waiting'), []), []);
   assert.deepEqual(
-    newlyWaitingRuns(runs('running'), runs('waiting', 'waiting')).map(({ id }) => id),
+    newlyWaitingRuns(runs('running'), runs('waiting', 'waiting'), []).map(({ id }) => id),
     ['r0', 'r1'],
   );
-  assert.deepEqual(newlyWaitingRuns(runs('waiting'), runs('waiting')), []);
+  assert.deepEqual(newlyWaitingRuns(runs('waiting'), runs('waiting'), []), []);
+});
+
+test('a run of another console calls for the reader only once it is handed over to them', () => {
+  const console = { id: 'c', operator: 'day', machine: 'desk', isTrusted: true };
+  const at = (status: RunStatus, operator: string) => ({
+    r: { id: 'r', status, operator, console, awaitsAnswer: status === 'interrupted' } as RunSummary,
+  });
+  const names = namesOfOperator('dba', 'Night');
+  const noticed = (after: ReturnType<typeof at>) =>
+    [runsNeedingAttention(after, names), newlyWaitingRuns(at('running', 'day'), after, names)].map(
+      ({ length }) => length,
+    );
+  assert.deepEqual(noticed(at('waiting', 'day')), [0, 0]);
+  assert.deepEqual(noticed(at('waiting', 'dba')), [0, 0]);
+  assert.deepEqual(noticed(at('interrupted', 'day')), [0, 0]);
+  assert.deepEqual(noticed(at('interrupted', 'night')), [1, 1]);
 });

@@ -19,6 +19,7 @@ import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { useUi } from '../../stores/ui-store.ts';
 import { AllowChangesDialog } from '../shell/ReadOnlyControl.tsx';
 import { WorkerLocationPicker } from '../run/worker/WorkerParts.tsx';
+import { TrustConsole } from '../run/team/TrustConsole.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
 import { showToast } from '../../components/toasts.ts';
 import { checklistText, planChecklistRows } from '../run/paper/checklist.ts';
@@ -245,6 +246,8 @@ function NoPlan({
   const list = useMemo(() => new Intl.ListFormat(language, { type: 'conjunction' }), [language]);
   const { live, missing, plan } = desk;
   if (plan !== null && live.error === null) return null;
+  const untrusted = live.error?.id === 'team.untrusted' ? live.error.details?.['consoleId'] : undefined;
+  if (typeof untrusted === 'string') return <TrustConsole consoleId={untrusted} onTrusted={live.readAgain} />;
   const faulty = findInvalidField(fields, desk.values, live.error);
   const why = (): ReactNode => {
     if (desk.isInvalid) return common('invalidField');

@@ -71,7 +71,9 @@ export function GuidedStep({ state, row, rows, texts, drafts, nowMs }: GuidedSte
           <ButtonLink href={rerunFromStepHref(state, row.id)}>{run('steps.runFrom')}</ButtonLink>
         </div>
       )}
-      {state.waitingFor === row.id && <ManualStepAnswerBar state={state} row={row} texts={texts} drafts={drafts} />}
+      {state.waitingFor === row.id && !state.run.console && (
+        <ManualStepAnswerBar state={state} row={row} texts={texts} drafts={drafts} />
+      )}
     </Panel>
   );
 }

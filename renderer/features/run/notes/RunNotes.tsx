@@ -10,6 +10,7 @@ import { formatTimeOrDateTime } from '../../../words/format.ts';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
+import { useStream } from '../../../stores/use-stream.ts';
 import guidedEn from '../guided/en.json';
 import { usePendingWork } from '../../../components/form/gestures.ts';
 import { readDraft, useDraft, writeDraft } from '../../../components/form/use-draft.ts';
@@ -96,6 +97,10 @@ export function HandOverRunDialog({ run, onClose }: { readonly run: RunSummary; 
   const [to, setTo] = useState('');
   const [note, setNote] = useState('');
   const name = to.trim();
+  // The colleague's console points the run out only if the name is spelt as it is there.
+  const colleagues = useStream('team.watch', {}, ({ data }) => [
+    ...new Set(data?.connections[run.profileId]?.consoles.map(({ operator }) => operator)),
+  ]);
   const handOver = async (): Promise<void> => {
     await call('runs.handOver', { runId: run.id, to: name, note: note.trim() });
     showToast({ health: 'healthy', text: t('handOver.done', { to: name }) });
@@ -111,6 +116,13 @@ export function HandOverRunDialog({ run, onClose }: { readonly run: RunSummary; 
     >
       <p>{t('handOver.text', { operator: run.operator })}</p>
       <TextField label={t('handOver.to')} value={to} onChange={setTo} autoFocus isRequired />
+      <div className="row flex-wrap gap-6 empty:hidden" role="group" aria-label={t('handOver.colleagues')}>
+        {colleagues.map((colleague) => (
+          <Button key={colleague} onPress={() => setTo(colleague)}>
+            {colleague}
+          </Button>
+        ))}
+      </div>
       <TextField label={t('handOver.note')} help={t('handOver.noteHelp')} value={note} onChange={setNote} rows={4} />
     </ConfirmActionDialog>
   );

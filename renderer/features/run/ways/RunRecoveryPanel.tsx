@@ -10,7 +10,7 @@ import { HelpLink } from '../../../components/HelpLink.tsx';
 import { Button } from '../../../components/Button.tsx';
 import { ErrorState, Notice, Skeleton } from '../../../components/States.tsx';
 import { TextField } from '../../../components/Field.tsx';
-import { Panel } from '../../../components/Screen.tsx';
+import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import { useWords } from '../../../words/words.ts';
 import { useProfileId, useSelectedProfileRow } from '../../../stores/profile-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
@@ -21,7 +21,13 @@ import { AllowChangesDialog } from '../../shell/ReadOnlyControl.tsx';
 import { useRunRecovery, type RunRecoveryState } from './use-ways.ts';
 import { RecoveryOptionCard } from './RecoveryOptionCard.tsx';
 import { profileDisplayName } from '../../profiles/profile-name.ts';
+import { Code } from '../../../components/Code.tsx';
+import { PlanChanges, PlanCommands, PlanTarget } from '../PlanChangesPanel.tsx';
+import { RunNoteList } from '../notes/RunNotes.tsx';
+import { TrustConsole } from '../team/TrustConsole.tsx';
 import en from './en.json';
+import runEn from '../en.json';
+import teamEn from '../team/en.json';
 
 export interface RunRecoveryPanelProps {
   readonly state: RunState;
@@ -37,6 +43,11 @@ export function RunRecoveryPanel({ state, texts }: RunRecoveryPanelProps) {
   if (status !== 'interrupted' && !leftSomething) return null;
   if (own !== undefined && own.id !== shownId) return <Elsewhere profile={own} />;
   return <Ways key={status} state={state} texts={texts} />;
+}
+
+/** True if another console has left this run. Its plan then stands above the recovery options, since nobody here has confirmed it. */
+export function isTakenOver({ run }: RunState): boolean {
+  return run.console !== undefined && run.status === 'interrupted';
 }
 
 /** The ways are asked of the run's own servers, and confirmed by what counts for them: that connection has to be shown. */
@@ -57,9 +68,14 @@ function Ways({ state, texts }: RunRecoveryPanelProps) {
   const t = useWords(en);
   const desk = useRunRecovery(state.run);
   const { ways, error } = desk;
+  const team = useWords(teamEn);
+  const handOvers = Object.values(state.notes).filter(({ kind }) => kind === 'handover');
+  const writers = ways?.takenFrom ?? [];
   return (
     <Panel
-      title={t(state.run.status === 'interrupted' ? 'title' : 'leftTitle')}
+      title={
+        isTakenOver(state) ? team('takeOver.title') : t(state.run.status === 'interrupted' ? 'title' : 'leftTitle')
+      }
       aside={
         <div className="row gap-14">
           <HelpLink task="resume-a-run" />
@@ -68,6 +84,8 @@ function Ways({ state, texts }: RunRecoveryPanelProps) {
       }
     >
       <div className="stack gap-12">
+        {isTakenOver(state) && <RunNoteList notes={handOvers.slice(-1)} />}
+        {(isTakenOver(state) || writers.length > 0) && <PlanAgain state={state} texts={texts} />}
         {ways === null && error !== null && <ErrorState error={error} onRetry={desk.readAgain} />}
         {ways === null && error === null && <Asking />}
         {ways !== null && (
@@ -82,12 +100,34 @@ function Ways({ state, texts }: RunRecoveryPanelProps) {
                 {t('unread.text')}
               </Notice>
             )}
+            {writers.map(
+              ({ id, isTrusted }) => !isTrusted && <TrustConsole key={id} consoleId={id} onTrusted={desk.readAgain} />,
+            )}
             <Choice state={state} desk={desk} ways={ways.ways} texts={texts} />
             {ways.newPlan && <OfferedRunbookLinks offers={[ways.newPlan]} texts={texts} />}
           </>
         )}
       </div>
     </Panel>
+  );
+}
+
+function PlanAgain({ state: { plan }, texts }: RunRecoveryPanelProps) {
+  const [run, team] = [useWords(runEn), useWords(teamEn)];
+  const parameters = Object.entries(plan.parameters).map(([name, value]) => `${name}=${value}`);
+  return (
+    <section aria-label={run('plan.title')}>
+      <p className="mb-10 font-semibold">
+        <PlanTarget plan={plan} />
+      </p>
+      {parameters.length > 0 && (
+        <p className="mb-10 wrap-anywhere">
+          <span className="text-muted">{team('takeOver.parameters')}</span> <Code>{parameters.join(' ')}</Code>
+        </p>
+      )}
+      <PlanChanges plan={plan} texts={texts} />
+      <PlanCommands plan={plan} />
+    </section>
   );
 }
 
@@ -99,11 +139,30 @@ interface ChoiceProps extends RunRecoveryPanelProps {
 function Choice({ state, desk, ways, texts }: ChoiceProps) {
   const t = useWords(en);
   const row = useSelectedProfileRow();
-  const [reason, setReason] = useState('');
+  const team = useWords(teamEn);
+  // A run that waits for an answer has broken nothing, so the colleague usually just goes on with it, for the same reason.
+  const resume = isTakenOver(state) && state.run.awaitsAnswer ? ways.find(({ way }) => way === 'resume') : undefined;
+  const [reason, setReason] = useState(resume ? state.run.reason : '');
   const [isAllowing, setIsAllowing] = useState(false);
   const changes = state.plan.effect !== 'read';
   const isReasonAsked = row?.profile.environment === 'production' && changes;
   const isReadOnly = row?.readOnly === true && changes;
+  const isDisabled = ({ way }: RunRecoveryOption): boolean =>
+    desk.taking !== null || desk.isReading || (isReasonAsked && reason.trim() === '') || (isReadOnly && way !== 'stop');
+  const cards = (
+    <div className="grid grid-cols-[repeat(auto-fit,minmax(280px,1fr))] gap-12 items-stretch">
+      {ways.map((way) => (
+        <RecoveryOptionCard
+          key={way.way}
+          way={way}
+          texts={texts}
+          isTaking={desk.taking === way.way}
+          isDisabled={isDisabled(way)}
+          onTake={() => desk.take(way, reason)}
+        />
+      ))}
+    </div>
+  );
   return (
     <>
       <TextField
@@ -131,23 +190,23 @@ function Choice({ state, desk, ways, texts }: ChoiceProps) {
           }
         />
       )}
-      <div className="grid grid-cols-[repeat(auto-fit,minmax(280px,1fr))] gap-12 items-stretch">
-        {ways.map((way) => (
-          <RecoveryOptionCard
-            key={way.way}
-            way={way}
-            texts={texts}
-            isTaking={desk.taking === way.way}
-            isDisabled={
-              desk.taking !== null ||
-              desk.isReading ||
-              (isReasonAsked && reason.trim() === '') ||
-              (isReadOnly && way.way !== 'stop')
-            }
-            onTake={() => desk.take(way, reason)}
-          />
-        ))}
-      </div>
+      {resume && (resume.possible || desk.ways?.takenFrom?.some(({ isTrusted }) => !isTrusted)) ? (
+        <>
+          <div>
+            <Button
+              kind="primary"
+              isDisabled={!resume.possible || isDisabled(resume)}
+              isPending={desk.taking === 'resume'}
+              onPress={() => desk.take(resume, reason)}
+            >
+              {team('takeOver.button')}
+            </Button>
+          </div>
+          <Disclosure summary={team('takeOver.others')}>{cards}</Disclosure>
+        </>
+      ) : (
+        cards
+      )}
       {isAllowing && row !== undefined && <AllowChangesDialog row={row} onClose={() => setIsAllowing(false)} />}
     </>
   );
