@@ -37,6 +37,7 @@ test('no call is made that a package or Windows refuses, or that a driver ignore
 const OTHER_READERS: Readonly<Record<string, string>> = {
   'main/runbooks/approvals/operator-key.ts': 'the key that Marsad wrote',
   'main/runbooks/approvals/request-ledger.ts': 'requests that Marsad wrote',
+  'main/features/approvals/own-lines.ts': 'lines that Marsad posted',
   'main/features/diagnostics/': 'binary files of mongod',
   'main/school/commands/exam/certificate-command.ts': 'a PDF',
   'main/features/exposed-secrets/': 'any file, in search of passwords',

@@ -111,15 +111,12 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     clock,
     report,
   });
-  const approvals = lazyService(async () =>
-    (await import('./runbooks/approvals/approvals.ts')).createApprovals({
-      settingsFolder: paths.settings,
-      dataFolder: paths.data,
-      secrets,
-      clock,
-      login: host.operator,
-    }),
-  );
+  const approvals = lazyService(async () => {
+    const { createApprovals } = await import('./runbooks/approvals/approvals.ts');
+    const posted = (await import('./features/approvals/own-lines.ts')).openOwnApprovalLines(paths.data, team);
+    const own = { settingsFolder: paths.settings, dataFolder: paths.data, login: host.operator };
+    return createApprovals({ ...own, secrets, clock, onEnd: (...ended) => posted.end(...ended).catch(report) });
+  });
   const keyRing = createBackupKeyRing({ settingsFolder: paths.settings, secrets, clock, report: reportFile });
   const masks = new MaskFiles(host);
   const alertRules = await createAlertRules(inSettings);

@@ -1,6 +1,7 @@
 // The files that a feature opens to other features, and who may import each. Paths are below main/features, or for an extension below main.
 
 export const DOORS: Readonly<Record<string, readonly string[]>> = {
+  'approvals/wait-for-approval.ts': ['runs'],
   'backups/revert-commands.ts': ['runbooks'],
   'fleet/board/watch.ts': ['mongo-insight'],
   'fleet/connections/edit-connection.ts': ['schedules'],

@@ -84,7 +84,9 @@ export function missingConfirmationFlags(
   const effect = runbook.mayOnlyAdd ? 'write' : runbook.effect;
   return [
     ...(canPromptUser() ? [] : optionsFor(needsOf(row, effect, given), row.profile.name)),
-    ...(approval ? ['--approval <file>'] : []),
+    ...(approval
+      ? [row.profile.stores.length > 0 ? '(--approval <file> | --wait-for-approval 30m)' : '--approval <file>']
+      : []),
   ];
 }
 

@@ -5,6 +5,7 @@ import { quoteShellCommand } from './shell-words.ts';
 /** The commands that code builds, and those in texts that act on a connection, each with the flags that may be printed with it. */
 export const PRINTED_COMMANDS = {
   applications: ['mark', 'keys', 'database', 'profile'],
+  'approval show': ['profile'],
   backups: ['profile'],
   'backups conflicts': ['profile'],
   'backups policy': ['encrypt', 'recovery-file', 'users', 'confirm', 'profile'],

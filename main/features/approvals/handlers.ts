@@ -3,15 +3,16 @@
 
 import type { approvalsContract } from '../../../shared/contract/approvals.ts';
 import type { PlanToApprove } from '../../runbooks/approvals/approvals.ts';
+import { profileChangeToApprove } from '../../runbooks/approvals/profile-change.ts';
 import { runAudited } from '../../kit/audit/audited.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { appError } from '../../kit/app-error.ts';
 import { routeToWorkers } from '../workers/route.ts';
 import type { Services } from '../feature.ts';
+import { createOpenRequests, type OpenRequestsServices } from './open-requests.ts';
 
-export type ApprovalsServices = Services<
-  'host' | 'operator' | 'audit' | 'approvals' | 'fleet' | 'library' | 'runbooks' | 'workers'
->;
+export type ApprovalsServices = OpenRequestsServices &
+  Services<'operator' | 'audit' | 'library' | 'runbooks' | 'workers'>;
 
 interface PlanChoice {
   readonly profileId: string;
@@ -23,6 +24,7 @@ interface PlanChoice {
 
 export function approvalsHandlers(engine: ApprovalsServices): Handlers<typeof approvalsContract> {
   const { approvals, runbooks, library, fleet, audit, operator } = engine;
+  const open = createOpenRequests(engine);
 
   async function planOf({ profileId, runbookId, parameters, from, planHash }: PlanChoice): Promise<PlanToApprove> {
     const plan = await runbooks.plan(profileId, runbookId, parameters, from);
@@ -41,13 +43,25 @@ export function approvalsHandlers(engine: ApprovalsServices): Handlers<typeof ap
         () => approvals.createKey({ passphrase, replace }),
       ),
     'approvals.request': async ({ reason, ...choice }) => approvals.request(await planOf(choice), reason),
+    'approvals.send': async ({ reason, ...choice }) => ({ id: await open.send(await planOf(choice), reason) }),
+    'approvals.sendChange': async ({ id, profile, reason }) => {
+      await fleet.newestProfile(id);
+      return { id: await open.send(profileChangeToApprove(fleet.profile(id), profile, engine.clock.now()), reason) };
+    },
+    'approvals.watch': async () => ({ live: await open.watch() }),
+    'approvals.read': async ({ id }) => (await open.find(id)).text,
+    'approvals.withdraw': ({ id }) => open.withdraw(id).then(() => null),
     'approvals.inspect': ({ request }) => approvals.inspect(request),
     'approvals.sign': async (input) => {
       const { plan, requester } = await approvals.inspect(input.request);
       const subject = `${plan.runbookId}, asked by ${requester}`;
-      return runAudited({ audit, operator }, { action: 'approval.sign', profileId: plan.profileId, subject }, () =>
-        approvals.sign(input),
-      );
+      const posted = (await open.list()).find(({ text }) => text === input.request);
+      const { profileId } = posted?.row ?? plan;
+      return runAudited({ audit, operator }, { action: 'approval.sign', profileId, subject }, async () => {
+        const approval = await approvals.sign(input);
+        if (posted) await open.answer(posted, approval.content);
+        return { ...approval, isSent: posted !== undefined };
+      });
     },
     'approvals.check': async ({ approval, ...choice }) => approvals.check(await planOf(choice), approval),
   });

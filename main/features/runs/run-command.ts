@@ -1,6 +1,7 @@
 // `marsad run <runbook> k=v…`: plans, asks for what must be confirmed, runs, and ends with the run's own status.
 
 import type { Command } from 'commander';
+import { approvalWaitOption, parseApprovalWait, waitForApproval } from '../approvals/wait-for-approval.ts';
 import {
   promptChangeConfirmation,
   missingConfirmationFlags,
@@ -41,6 +42,7 @@ interface RunOptions extends JsonLinesOption, LeaseTakeOverOption, WorkerLocatio
   readonly yes?: boolean;
   readonly dryRun?: boolean;
   readonly approval?: string;
+  readonly waitForApproval?: string;
   readonly from?: string;
   readonly detach?: boolean;
 }
@@ -54,6 +56,7 @@ export function registerRun(program: Command): void {
     .option('--yes', t('help.run.yes'))
     .option('--dry-run', t('help.run.dry-run'))
     .option('--approval <file>', t('help.run.approval'))
+    .addOption(approvalWaitOption())
     .option('--from <step>', t('help.run.from'))
     .option('--detach', t('help.run.detach'))
     .addHelpText('after', `\n${t('help.run.more')}\n${resultJson()}`)
@@ -71,9 +74,11 @@ export async function planAndRun(
   options: RunOptions,
 ): Promise<ExitCode | void> {
   if (options.detach && options.on === undefined) requireNoMissingArguments('--detach', ['--on <place>']);
+  const waitMs = parseApprovalWait(options.waitForApproval);
   const made = await planRunbookFromArgs(session, runbookId, parameters, {
     from: options.from ?? null,
-    alsoMissing: (row, runbook) => missingConfirmationFlags(row, runbook, options),
+    alsoMissing: (row, runbook) =>
+      missingConfirmationFlags(row, runbook, waitMs === null ? options : { ...options, approval: '' }),
   });
   const isAsked = !made.view.blocked && willAskForConfirmation(made.chosen, made.plan.effect, options);
   if (!session.printer.isJson || made.view.blocked || canPromptUser())
@@ -82,7 +87,7 @@ export async function planAndRun(
   refuseWhatCannotRun(made, options, session.printer.isJson);
   // Only for somebody who reads it: the output of a script often ends in a log.
   if (canPromptUser()) for (const line of (await revertPreviewOf(session, made)).lines) session.printer.note(line);
-  const runId = await start(session, made, options);
+  const runId = await start(session, made, options, waitMs);
   const command = marsadCommand('runs follow', [runId], { on: options.on, profile: made.chosen.profile.id });
   if (options.detach) return printRunResult(session, options, { runId }, () => [t('detached', { command })]);
   return exitCodeOfRun((await printRun(session, runId, made.runbook, options)).status);
@@ -104,11 +109,18 @@ async function start(
   session: AppSession,
   { plan, chosen, parameters }: CliPlanResult,
   options: RunOptions,
+  waitMs: number | null,
 ): Promise<string> {
   const { app, signal } = session;
   const dryRun = options.dryRun ?? false;
-  const approval = options.approval === undefined ? null : await readApproval(options.approval);
+  let approval = options.approval === undefined ? null : await readApproval(options.approval);
   const confirmed = await promptChangeConfirmation(session, chosen, dryRun ? 'read' : plan.effect, options);
+  if (waitMs !== null && plan.needsApproval && !dryRun) {
+    approval = await waitForApproval(session, plan, confirmed.reason, waitMs);
+    // The connection may have become read-only again meanwhile.
+    if (plan.effect !== 'read' && chosen.readOnly)
+      await app.call('profiles.setReadOnly', { profileId: plan.profileId, readOnly: false, ...confirmed }, { signal });
+  }
   const { runId } = await app.call(
     'runbooks.start',
     {

@@ -29,6 +29,8 @@ export interface ApprovalsOptions {
   readonly clock: Clock;
   /** Who asks, signs and runs here. A name that is typed would let one person do all three. */
   readonly login: string;
+  /** Tells the other consoles. It must not reject, since the request is already spent. */
+  readonly onEnd?: (requestId: string, end: 'used' | 'withdrawn') => Promise<void>;
 }
 
 /** A plan, the profile it is for, and the words it is shown in. */
@@ -42,6 +44,8 @@ export interface Approvals {
   key(): Promise<ApprovalKey>;
   createKey(options: { readonly passphrase: string | null; readonly replace: boolean }): Promise<ApprovalKey>;
   request(what: PlanToApprove, reason: string): Promise<ExportedDocument>;
+  /** No approval of this request starts a run afterwards. */
+  withdraw(requestId: string): Promise<void>;
   inspect(requestText: string): Promise<ApprovalRequestDetails>;
   sign(options: {
     readonly request: string;
@@ -60,7 +64,14 @@ export interface Approvals {
 
 type Problem = ApprovalRequestDetails['problems'][number];
 
-export function createApprovals({ settingsFolder, dataFolder, secrets, clock, login }: ApprovalsOptions): Approvals {
+export function createApprovals({
+  settingsFolder,
+  dataFolder,
+  secrets,
+  clock,
+  login,
+  onEnd,
+}: ApprovalsOptions): Approvals {
   const ownKey = createOperatorSigningKey({ settingsFolder, secrets, now: clock.now });
   const ledger = createApprovalRequestStore(dataFolder, clock);
 
@@ -79,6 +90,11 @@ export function createApprovals({ settingsFolder, dataFolder, secrets, clock, lo
     await ledger.find(good.approval.requestId);
     if (await ledger.isUsed(good.approval.requestId)) throw approvalAlreadyUsedError();
     return good;
+  }
+
+  async function spend(requestId: string, end: 'used' | 'withdrawn'): Promise<void> {
+    await ledger.use(requestId);
+    await onEnd?.(requestId, end);
   }
 
   async function problemsOf(request: ApprovalRequest): Promise<ApprovalRequestDetails['problems']> {
@@ -115,6 +131,7 @@ export function createApprovals({ settingsFolder, dataFolder, secrets, clock, lo
       await ledger.remember(request);
       return jsonDocument(`marsad-request-${plan.runbookId}-${request.id.slice(0, 8)}.json`, request);
     },
+    withdraw: (requestId) => spend(requestId, 'withdrawn'),
     async inspect(requestText) {
       const request = parseApprovalRequest(requestText);
       const { id, plan, texts, profileName, requester, reason, created } = request;
@@ -153,7 +170,7 @@ export function createApprovals({ settingsFolder, dataFolder, secrets, clock, lo
     },
     async approve(what, approvalText) {
       const { approvedBy, approval } = await verified(what, approvalText);
-      return { approvedBy, use: () => ledger.use(approval.requestId) };
+      return { approvedBy, use: () => spend(approval.requestId, 'used') };
     },
   };
 }

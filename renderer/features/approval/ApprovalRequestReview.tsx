@@ -1,7 +1,7 @@
 // A request as its approver sees it: who asks and why, the whole plan, what speaks against it, and the signature.
 
 import { useState, type ReactNode } from 'react';
-import type { ApprovalKey, ApprovalRequestDetails } from '../../../shared/contract/approvals.ts';
+import type { ApprovalKey, ApprovalRequestDetails, OpenApprovalRequest } from '../../../shared/contract/approvals.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { AsyncActionButton } from '../../components/Button.tsx';
@@ -18,17 +18,23 @@ import { PlanChangesPanel } from '../run/PlanChangesPanel.tsx';
 import { downloadDocument } from '../run/save-document.ts';
 import { PlanWarnings, PlanRollbackNote } from '../runbooks/PlanNotes.tsx';
 import { PlannedSteps } from '../runbooks/PlannedSteps.tsx';
+import { usePersonAt } from '../run/team/people.ts';
 import en from './en.json';
 
 export interface ApprovalRequestReviewProps {
   /** The file as it came: what is signed is what is in it. */
   readonly text: string;
   readonly request: ApprovalRequestDetails;
+  /** Absent for a request that came as a file. */
+  readonly posted: OpenApprovalRequest | undefined;
+  readonly onSent: () => void;
   readonly ownKey: ApprovalKey;
   readonly aside: ReactNode;
 }
 
-export function ApprovalRequestReview({ text, request, ownKey, aside }: ApprovalRequestReviewProps) {
+export function ApprovalRequestReview({ aside, ...signing }: ApprovalRequestReviewProps) {
+  const { request, posted } = signing;
+  const personAt = usePersonAt();
   const t = useWords(en);
   const { plan, texts, profileName, requester, reason, createdMs } = request;
   return (
@@ -40,7 +46,7 @@ export function ApprovalRequestReview({ text, request, ownKey, aside }: Approval
         >
           <NameValueList
             facts={[
-              [t('request.who'), requester],
+              [t('request.who'), personAt(requester, posted?.console)],
               [t('request.where'), profileName],
               [t('request.why'), reason === '' ? t('request.noReason') : reason],
               [t('request.when'), <RelativeTime key="age" atMs={createdMs} />],
@@ -57,7 +63,7 @@ export function ApprovalRequestReview({ text, request, ownKey, aside }: Approval
         <PlanRollbackNote plan={plan} texts={texts} />
       </LayoutColumn>
       <LayoutColumn>
-        <SignPanel key={request.requestId} text={text} request={request} ownKey={ownKey} />
+        <SignPanel key={request.requestId} {...signing} />
         {aside}
       </LayoutColumn>
     </LayoutColumns>
@@ -66,7 +72,7 @@ export function ApprovalRequestReview({ text, request, ownKey, aside }: Approval
 
 const HOURS = ['1', '8', '24', '168'] as const;
 
-function SignPanel({ text, request, ownKey }: Omit<ApprovalRequestReviewProps, 'aside'>) {
+function SignPanel({ text, request, posted, onSent, ownKey }: Omit<ApprovalRequestReviewProps, 'aside'>) {
   const t = useWords(en);
   const [reason, setReason] = useState('');
   const [hours, setHours] = useState<string>('8');
@@ -83,10 +89,11 @@ function SignPanel({ text, request, ownKey }: Omit<ApprovalRequestReviewProps, '
       reason,
       passphrase: isFile ? passphrase : null,
     }).then(
-      (approval) => {
-        downloadDocument(approval);
+      ({ isSent, ...approval }) => {
+        if (isSent) onSent();
+        else downloadDocument(approval);
         setPassphrase('');
-        showToast({ health: 'healthy', text: t('sign.done', { name: request.requester }) });
+        showToast({ health: 'healthy', text: t(isSent ? 'sign.sent' : 'sign.done', { name: request.requester }) });
       },
       (failure: unknown) => setError(toAppError(failure)),
     );
@@ -124,7 +131,7 @@ function SignPanel({ text, request, ownKey }: Omit<ApprovalRequestReviewProps, '
         {error && <ErrorNote error={error} />}
         <p className="text-muted">{t('sign.text')}</p>
         <AsyncActionButton kind="primary" isDisabled={!isReady} act={sign}>
-          {t('sign.button')}
+          {t(posted ? 'sign.send' : 'sign.button')}
         </AsyncActionButton>
       </LayoutColumn>
     </Panel>

@@ -1,6 +1,6 @@
 // For the second person: read what somebody asks for, exactly as their plan shows it, and sign it or not. And the key to sign with.
 
-import { useEffect, useState } from 'react';
+import { useEffect, useEffectEvent, useState } from 'react';
 import type { ApprovalKey, ApprovalRequestDetails } from '../../../shared/contract/approvals.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { Button } from '../../components/Button.tsx';
@@ -12,6 +12,8 @@ import { call, toAppError } from '../../rpc/connection.ts';
 import { TextFilePicker } from './TextFilePicker.tsx';
 import { ApprovalKeyPanel } from './ApprovalKeyPanel.tsx';
 import { ApprovalRequestReview } from './ApprovalRequestReview.tsx';
+import { PendingApprovals } from './PendingApprovals.tsx';
+import { updateRouteParams, useRoute } from '../../route.ts';
 import en from './en.json';
 import { Code } from '../../components/Code.tsx';
 import { NameValueList } from '../../components/MetricTile.tsx';
@@ -41,6 +43,20 @@ export function ApprovalScreen() {
   useEffect(() => {
     void call('approvals.key', {}).then(setKey, (failure: unknown) => setError(toAppError(failure)));
   }, []);
+  const postedId = useRoute().parameters['request'];
+  const posted = useStream('approvals.watch', {}, ({ data }) => data?.requests[postedId ?? '']);
+  const openPosted = useEffectEvent((id: string) =>
+    call('approvals.read', { id }).then(inspect, (failure: unknown) => setError(toAppError(failure))),
+  );
+  useEffect(() => {
+    if (postedId === undefined) return undefined;
+    void openPosted(postedId);
+    return () => setOpen(undefined);
+  }, [postedId]);
+  const close = (): void => {
+    setOpen(undefined);
+    if (postedId !== undefined) updateRouteParams({ request: undefined });
+  };
   const takeKey = (made: ApprovalKey): void => {
     setKey(made);
     if (open) void inspect(open.text); // what spoke against signing may be settled
@@ -50,12 +66,15 @@ export function ApprovalScreen() {
       <ScreenHeader
         title={t('title')}
         subtitle={t('subtitle')}
-        actions={open && <Button onPress={() => setOpen(undefined)}>{t('other')}</Button>}
+        actions={open && <Button onPress={close}>{t('other')}</Button>}
       />
+      {!open && <PendingApprovals />}
       {open && key ? (
         <ApprovalRequestReview
           text={open.text}
           request={open.request}
+          posted={posted}
+          onSent={close}
           ownKey={key}
           aside={<ApprovalKeyPanel ownKey={key} onKey={takeKey} />}
         />

@@ -14,6 +14,8 @@ import { streamStore } from '../../stores/use-stream.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import { RecentDataLossNotice } from '../backups/timeline/RecentDataLossNotice.tsx';
+import { PendingApprovals } from '../approval/PendingApprovals.tsx';
+import { ColleaguesRuns } from '../run/team/TeamNotices.tsx';
 import { OnboardingReminder } from '../start/OnboardingReminder.tsx';
 import { MemberInspector } from '../topology/inspector/MemberInspector.tsx';
 import { isSingleHostFleet } from '../topology/node-facts.ts';
@@ -57,6 +59,8 @@ export function FleetScreen() {
           groups={groupProblemsByCause(fleet.problems).filter(({ problem }) => !isRevertibleLoss(problem))}
         />
       )}
+      <ColleaguesRuns profileId={profileId} />
+      <PendingApprovals profileId={profileId} most={3} />
       {fleet ? (
         <Board key={profileId} fleet={fleet} isStale={isStale} />
       ) : (

@@ -2,7 +2,7 @@
 // connection asks for one. The engine decides; this only brings together what it wants to see.
 
 import { useState } from 'react';
-import { Send } from 'lucide-react';
+import { Download } from 'lucide-react';
 import type { RuleLooseningConsent } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
@@ -13,6 +13,7 @@ import { FormSection, TextField } from '../../components/Field.tsx';
 import { useStream } from '../../stores/use-stream.ts';
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
+import { ChangeApproval } from '../approval/ChangeApproval.tsx';
 import { TextFilePicker } from '../approval/TextFilePicker.tsx';
 import { downloadDocument } from '../run/save-document.ts';
 import en from './en.json';
@@ -62,10 +63,17 @@ export function LoosenRulesConsent({ before, after, consent, onChange }: LoosenR
       {looseningNeedsApproval(of) && (
         <>
           <p className="small">{t(consent.approval === null ? 'loosening.second' : 'loosening.loaded')}</p>
-          <div>
+          <div className="row flex-wrap gap-8">
+            <ChangeApproval
+              key={JSON.stringify(after)}
+              profileId={of.id}
+              after={after}
+              reason={reason}
+              onApproval={(text) => onChange({ ...consent, approval: text })}
+            />
             <Button onPress={saveRequest}>
-              <Send size={14} aria-hidden /> {approval('panel.save')}
-            </Button>{' '}
+              <Download size={14} aria-hidden /> {approval('panel.save')}
+            </Button>
             <TextFilePicker
               kind="approval"
               label={approval('panel.load')}

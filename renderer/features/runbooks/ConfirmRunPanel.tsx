@@ -47,6 +47,7 @@ export function RunStartNotices({ desk, running }: RunStartNoticesProps) {
           on={desk.on}
           reason={desk.reason}
           onApproval={desk.setApproval}
+          starter={{ isReady: desk.lacksOnlyApproval, start: () => desk.start() }}
         />
       )}
       {starter.error && (

@@ -60,6 +60,7 @@ export interface PlanScreenState {
   readonly approval: string | null;
   readonly setApproval: (approval: string | null) => void;
   readonly obstacle: RunStartBlocker | null;
+  readonly lacksOnlyApproval: boolean;
   readonly starter: RunStarter;
   /** Does nothing while there is an obstacle. */
   readonly start: (takeOver?: { readonly reason: string }) => void;
@@ -154,6 +155,7 @@ export function usePlanScreenState(runbook: RunbookInfo, profile: ProfileRow, as
     approval,
     setApproval: (text) => setGiven(text === null || plan === null ? null : { planHash: plan.hash, approval: text }),
     obstacle,
+    lacksOnlyApproval: findRunStartBlocker({ ...situation, isApproved: true }) === null,
     starter,
     start(takeOver) {
       if (plan !== null && obstacle === null)
