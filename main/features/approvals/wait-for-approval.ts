@@ -1,6 +1,5 @@
 // `marsad run --wait-for-approval`: sends the request through the store, and waits for its signature. Without that option no command waits.
 
-import { Option } from 'commander';
 import { waitUntil } from '../../../shared/errors/retry.ts';
 import { parseDuration } from '../../../shared/input/numbers.ts';
 import type { Plan } from '../../../shared/model/run.ts';
@@ -17,13 +16,7 @@ const t = terminalWords(en, ar);
 const SYNC_EVERY_MS = 3000;
 const LONGEST_WAIT_MS = 24 * 3_600_000;
 
-export function approvalWaitOption(): Option {
-  return new Option('--wait-for-approval <duration>', t('help.approval.wait')).conflicts('approval');
-}
-
-/** Null without the option. */
-export function parseApprovalWait(typed: string | undefined): number | null {
-  if (typed === undefined) return null;
+export function parseApprovalWait(typed: string): number {
   const waitMs = parseDuration(typed) ?? 0;
   if (waitMs >= 1000 && waitMs <= LONGEST_WAIT_MS) return waitMs;
   throw appError('bad_request', 'approvals.wait-takes-duration');

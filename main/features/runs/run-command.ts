@@ -1,7 +1,6 @@
 // `marsad run <runbook> k=v…`: plans, asks for what must be confirmed, runs, and ends with the run's own status.
 
-import type { Command } from 'commander';
-import { approvalWaitOption, parseApprovalWait, waitForApproval } from '../approvals/wait-for-approval.ts';
+import { Option, type Command } from 'commander';
 import {
   promptChangeConfirmation,
   missingConfirmationFlags,
@@ -31,6 +30,8 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
+const loadWaiting = () => import('../approvals/wait-for-approval.ts');
+
 const resultJson = (): string => `
 JSON lines (--json-lines): ${t('json.lines')}
 JSON (--json):${runJsonHelp()}`;
@@ -56,7 +57,7 @@ export function registerRun(program: Command): void {
     .option('--yes', t('help.run.yes'))
     .option('--dry-run', t('help.run.dry-run'))
     .option('--approval <file>', t('help.run.approval'))
-    .addOption(approvalWaitOption())
+    .addOption(new Option('--wait-for-approval <duration>', t('help.run.wait-for-approval')).conflicts('approval'))
     .option('--from <step>', t('help.run.from'))
     .option('--detach', t('help.run.detach'))
     .addHelpText('after', `\n${t('help.run.more')}\n${resultJson()}`)
@@ -74,7 +75,8 @@ export async function planAndRun(
   options: RunOptions,
 ): Promise<ExitCode | void> {
   if (options.detach && options.on === undefined) requireNoMissingArguments('--detach', ['--on <place>']);
-  const waitMs = parseApprovalWait(options.waitForApproval);
+  const wait = options.waitForApproval;
+  const waitMs = wait === undefined ? null : (await loadWaiting()).parseApprovalWait(wait);
   const made = await planRunbookFromArgs(session, runbookId, parameters, {
     from: options.from ?? null,
     alsoMissing: (row, runbook) =>
@@ -116,7 +118,7 @@ async function start(
   let approval = options.approval === undefined ? null : await readApproval(options.approval);
   const confirmed = await promptChangeConfirmation(session, chosen, dryRun ? 'read' : plan.effect, options);
   if (waitMs !== null && plan.needsApproval && !dryRun) {
-    approval = await waitForApproval(session, plan, confirmed.reason, waitMs);
+    approval = await (await loadWaiting()).waitForApproval(session, plan, confirmed.reason, waitMs);
     // The connection may have become read-only again meanwhile.
     if (plan.effect !== 'read' && chosen.readOnly)
       await app.call('profiles.setReadOnly', { profileId: plan.profileId, readOnly: false, ...confirmed }, { signal });

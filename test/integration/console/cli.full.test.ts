@@ -142,7 +142,7 @@ describe('reading', () => {
     });
     assert.equal(
       keysOf(fleet),
-      'profile atMs tookMs unreadEvents problems unlisted trouble redis mongo backups openRuns',
+      'profile atMs tookMs unreadEvents problems unlisted trouble redis mongo backups openRuns runningNow',
     );
     assert.equal(fleet.redis.nodes.length, 6);
     assert.equal(fleet.mongo.members.length, 3);
