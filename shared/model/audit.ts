@@ -54,6 +54,8 @@ export interface AuditEntry extends AuditEvent {
   readonly console?: TeamConsole;
   /** That console's id for the connection, which `hash` covers. Absent if it equals `target`. */
   readonly writtenTarget?: string;
+  /** Set where another console's entry was changed after it was written: the hash of what it says now. */
+  readonly changedHash?: string;
 }
 
 /** The same in both languages. Without a machine, it is the person alone. */
@@ -62,8 +64,8 @@ export function personAndMachine(who: string, machine: string | undefined): stri
 }
 
 /** Each chain counts its own entries, so a number alone names only an entry of this machine. */
-export function auditEntryKey({ number, hash, console }: AuditEntry): string {
-  return console ? `${number}-${hash.slice(0, 16)}` : String(number);
+export function auditEntryKey({ number, hash, changedHash, console }: AuditEntry): string {
+  return console ? `${number}-${(changedHash ?? hash).slice(0, 16)}` : String(number);
 }
 
 /** Names one entry of one chain: what anchors, journals and reports keep outside of the log. */

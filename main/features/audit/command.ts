@@ -7,7 +7,6 @@ import {
   type AuditEntry,
   type AuditFilter,
   type AuditPage,
-  type AuditTeamVerdict,
   type AuditVerdict,
   type AuditVerificationResult,
 } from '../../../shared/model/audit.ts';
@@ -16,7 +15,7 @@ import { findProfile } from '../../terminal/choose-profile.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { formatCliDateTime } from '../../terminal/figures.ts';
 import { parseIntegerOption } from '../../terminal/parameters.ts';
-import { escapeForTerminal } from '../../terminal/printable.ts';
+import { escapeForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
 import { styleTerminalText, writeExportedDocument } from '../../terminal/printer.ts';
 import { awaitStreamState, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
 import { formatTable } from '../../terminal/table.ts';
@@ -76,7 +75,7 @@ export function registerAudit(program: Command): void {
       runLocallyOrOnWorker(command.optsWithGlobals<CommonCliOptions>(), async (session) => {
         if (session.options.profile !== undefined) await findProfile(session); // a mistyped name must not pass for an intact team
         const verdict = await verify(session, await catchUp(session));
-        session.printer.result(verdict, () => [...verdictLines(verdict), ...teamLines(verdict.team)]);
+        session.printer.result(verdict, () => allVerdictLines(verdict));
         return verdict.ok && (verdict.team?.status ?? 'intact') === 'intact' ? EXIT.done : EXIT.failed;
       }),
     );
@@ -135,8 +134,7 @@ async function exportTo(out: string, session: AppSession, options: AuditOptions,
   const path = await writeExportedDocument(out, await renderAuditExport({ entries, leftOut: false }, about));
   printer.result({ file: path, entries: entries.length, verdict }, () => [
     t('written', { entries: entries.length, file: path }),
-    ...verdictLines(verdict),
-    ...teamLines(verdict.team),
+    ...allVerdictLines(verdict),
   ]);
 }
 
@@ -181,21 +179,21 @@ function verdictLines({ ok, entries, fault, head, sealedNumber, tookMs }: AuditV
   ];
 }
 
-function teamLines(team: AuditTeamVerdict | null): string[] {
-  if (team === null) return [];
+function allVerdictLines({ team, ...own }: AuditVerdict): string[] {
+  if (team === null) return verdictLines(own);
   const language = spokenLanguage();
   const { say } = auditWordsIn(language, [], '');
   const lines = chainRows(team).flatMap(({ status, isSilent, sentences, errors }) => [
     styleTerminalText(
       status === 'broken' ? 'red' : status === 'unread' || isSilent ? 'yellow' : 'green',
-      escapeForTerminal(sentences.map((sentence) => say(sentence)).join(' ')),
+      escapeMessageForTerminal(sentences.map((sentence) => say(sentence)).join(' ')),
     ),
     ...errors.map((error) => {
       const { message, hint = '' } = localiseError(error, language);
-      return `  ${escapeForTerminal(`${message} ${hint}`.trim())}`;
+      return `  ${escapeMessageForTerminal(`${message} ${hint}`.trim())}`;
     }),
   ]);
-  return ['', ...lines];
+  return [t('ownLog'), ...verdictLines(own), '', t('chains'), ...lines];
 }
 
 function entryLines(entries: readonly AuditEntry[], runbooks: readonly RunbookInfo[], more: boolean): string[] {
@@ -204,7 +202,7 @@ function entryLines(entries: readonly AuditEntry[], runbooks: readonly RunbookIn
   const rows = entries.map((entry) => [
     String(entry.number),
     formatCliDateTime(Date.parse(entry.at)),
-    escapeForTerminal(auditSentence(entry, entry.target, wordsOf(entry))),
+    escapeMessageForTerminal(auditSentence(entry, entry.target, wordsOf(entry))),
     escapeForTerminal(auditResult(entry.result, wordsOf(entry).say)),
     escapeForTerminal(shortened([entry.why, changeWords(entry)].filter((part) => part !== '').join('; '))),
   ]);

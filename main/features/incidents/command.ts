@@ -155,7 +155,7 @@ async function known(session: AppSession): Promise<IncidentSummary[]> {
   });
   const { incidents, skipped } = await awaitStreamState(session, 'incidents.watch', {});
   for (const { error } of skipped)
-    session.printer.note(escapeForTerminal(localiseError(error, spokenLanguage()).message));
+    session.printer.note(escapeMessageForTerminal(localiseError(error, spokenLanguage()).message));
   const wanted = session.options.profile;
   return Object.values(incidents)
     .filter(({ profileId, profileName }) => wanted === undefined || profileId === wanted || profileName === wanted)

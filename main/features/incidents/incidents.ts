@@ -69,6 +69,8 @@ export interface IncidentsOptions {
   contacts(): readonly string[];
   /** Throws `not_found`. */
   profileName(profileId: string): string;
+  /** Undefined for a connection that was removed. */
+  findProfileName(profileId: string): string | undefined;
   /** Since when the servers have been in critical trouble; null where nobody knows. */
   troubleSince(profileId: string): number | null;
   /** Told of what must be in the audit log; its failure must not stop an incident. */
@@ -115,7 +117,10 @@ export async function createIncidents(options: IncidentsOptions): Promise<Incide
 
   function readShared(ids: readonly string[]): void {
     for (const id of ids) {
-      shared.set(id, team.logs('incident', id).map(parseSharedJournal));
+      shared.set(
+        id,
+        team.logs('incident', id).map((log) => parseSharedJournal(log, options.findProfileName(log.profileId))),
+      );
       show(id);
     }
     const skipped = [...shared].flatMap(([incidentId, journals]) =>

@@ -48,6 +48,12 @@ test('each console keeps its order, also when its clock goes back, and ties are 
   assert.deepEqual(lines, ['b1', 'a1', 'a2', 'a3', 'b2']);
 });
 
+test('what a console with a slow clock sees follows what it wrote before', () => {
+  const answer = { ...note('answer', 2), orderMs: 6 * MINUTE + 1 };
+  const { lines } = merged([DECLARED, note('question', 6)], [answer, event('before', 1), event('after', 3)]);
+  assert.deepEqual(lines, ['before', 'question', 'answer', 'after']);
+});
+
 test('what two consoles saw is shown once, and what happened twice is shown twice', () => {
   const a = [DECLARED, watch(0), event('down', 6), event('down', 7), problem(7)];
   const b = [watch(5), event('down', 11), event('down', 12), event('down', 13), problem(90)];

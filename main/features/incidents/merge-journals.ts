@@ -46,11 +46,13 @@ export function mergeIncidentJournals(
   const timeline: Record<string, IncidentTimelineEntry> = { ...record.state.timeline };
   const seen = new Set<string>();
   const isRepeat = createRepeatFinder();
+  const delayed: Line[] = [];
   for (const line of rest) {
     const { entry, journal } = line;
     const before: IncidentRecord = { ...record, seen: new Set(), state: { ...record.state, timeline: {} } };
     const isShown = entry.type !== 'saw' || !isShared || !isRepeat(entry, journal);
-    const { state, count } = isShown ? applyIncidentEntry(before, placed(line)) : before;
+    const { state, count } = isShown ? applyIncidentEntry(before, afterDelayed(placed(line), delayed)) : before;
+    if (line.orderMs > entry.atMs) delayed.push(line);
     record = {
       ...(entry.type === 'saw' && journal === own ? rememberSubject(before, entry.subject) : before),
       state,
@@ -64,6 +66,14 @@ export function mergeIncidentJournals(
     0,
   );
   return { record: { ...record, seen, state: { ...record.state, timeline } }, nextOrderMs };
+}
+
+/** An observation has the time at which it happened. It still follows the earlier lines of a slow clock, which were moved forward. */
+function afterDelayed(saw: IncidentEntry, delayed: readonly Line[]): IncidentEntry {
+  if (saw.type !== 'saw') return saw;
+  const { atMs } = saw.entry;
+  const orderMs = delayed.findLast(({ entry }) => entry.atMs <= atMs)?.orderMs ?? 0;
+  return orderMs > atMs ? { ...saw, entry: { ...saw.entry, orderMs } } : saw;
 }
 
 /** By time, which never goes back within a journal. A line that an earlier journal has too is the same line under another key. */

@@ -92,12 +92,16 @@ const Entry = z.discriminatedUnion('type', [
   Written.extend({ type: z.literal('saw'), subject: Subject, entry: Seen }),
 ]);
 
-export function parseSharedJournal({ name: id, profileId, console, lines, gapAt }: SharedLog): SharedJournal {
+/** `profileName` is this console's name for the connection, and replaces the other's. */
+export function parseSharedJournal(
+  { name: id, profileId, console, lines, gapAt }: SharedLog,
+  profileName?: string,
+): SharedJournal {
   const about = { id: id.slice(0, 100), who: personAndMachine(console.operator, console.machine) };
   const journal = { profileId, machine: console.machine };
   if (textHasNewerFormatVersion(INCIDENT_JOURNAL_VERSION, lines[0] ?? ''))
     return { ...journal, lines: [], faults: [appError('damaged', 'incidents.shared-newer', about).toData()] };
-  const entries = lines.map((line) => (INCIDENT_ID.test(id) ? parseLine(line, id) : null));
+  const entries = lines.map((line) => (INCIDENT_ID.test(id) ? parseLine(line, id, profileName) : null));
   const bad = entries.flatMap((entry, index) => (entry === null ? [index + 1] : []));
   return {
     ...journal,
@@ -110,8 +114,8 @@ export function parseSharedJournal({ name: id, profileId, console, lines, gapAt 
 }
 
 /** A subject keeps only what tells it from others, because a console remembers only its own observations. */
-function parseLine(line: string, incidentId: string): IncidentEntry | null {
+function parseLine(line: string, incidentId: string, profileName: string | undefined): IncidentEntry | null {
   const entry = parsedOr(undefined, () => Entry.safeParse(JSON.parse(line)).data);
   if (entry === undefined || (entry.type === 'declared' && entry.incidentId !== incidentId)) return null;
-  return entry as IncidentEntry;
+  return (entry.type === 'declared' && profileName ? { ...entry, profileName } : entry) as IncidentEntry;
 }

@@ -35,6 +35,7 @@ async function startIncidents(engine: IncidentsServices): Promise<Incidents> {
     operator,
     contacts: () => engine.notifier.state.get().state.settings.alerts.contacts ?? [],
     profileName: (profileId) => fleet.profile(profileId).name,
+    findProfileName: (profileId) => fleet.profiles.get().state.profiles[profileId]?.profile.name,
     troubleSince: (profileId) => troubleSince(sessionOf(profileId)),
     audit: async (action, profileId, subject, why) => {
       const about = { who: operator(), action, target: profileId, subject, why };

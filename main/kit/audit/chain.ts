@@ -61,6 +61,11 @@ function bounded(detail: AuditDetail | undefined): AuditDetail {
   return text.length <= MAX_DETAIL_LENGTH ? detail : `${text.slice(0, MAX_DETAIL_LENGTH)}… (cut)`;
 }
 
+/** What the hash at the end of the line has to be. */
+export function hashOfAuditLine(line: string): string {
+  return hash('sha256', line.slice(0, -TAIL_LENGTH));
+}
+
 /** Null where the line is no entry. */
 export function parseAuditLine(line: string): AuditEntry | null {
   try {

@@ -82,8 +82,8 @@ export function shownAuditText(
   return {
     mayShow: (word) => vocabulary.includes(word) || /^\d\d?(?::\d\d)?$/.test(word),
     of(entry, words) {
-      const { action, who, console, subject, target, about, result, at } = entry;
-      const key = JSON.stringify([action, who, console?.machine, subject, target, about, result]);
+      const { action, who, console, changedHash, subject, target, about, result, at } = entry;
+      const key = JSON.stringify([action, who, console?.machine, changedHash, subject, target, about, result]);
       if (!rows.has(key)) rows.set(key, rowOf(entry).join('\n'));
       const dates = words.some(isTime) ? times.map((time) => time.format(Date.parse(at) || 0)) : [];
       return [rows.get(key), ...dates].join('\n');

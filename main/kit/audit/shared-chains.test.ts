@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import type { AuditEntry, AuditFilter, AuditPage } from '../../../shared/model/audit.ts';
+import { auditEntryKey, type AuditEntry, type AuditFilter, type AuditPage } from '../../../shared/model/audit.ts';
 import { actionsOf } from '../../../shared/views/audit/actions.ts';
 import { systemClock } from '../system-clock.ts';
 import { createAuditLog } from './audit-log.ts';
@@ -74,6 +74,21 @@ test('a line that comes twice is shown once, and one that is no entry is left ou
     { ...other, console: { ...other.console, id: 'new key' } },
   ]);
   assert.equal(names(await search()), 'a2 b2 b1 a1');
+});
+
+test('a changed entry is marked, and can be told from its original', async (t) => {
+  const chain = chainOf('b', [1, 2]);
+  const lines = [...chain.lines, chain.lines[0]!.replace('"why":""', '"why":"x"')];
+  const entries = await (await searcher(t, chainOf('a', []), [{ ...chain, lines }]))();
+  assert.deepEqual(
+    entries.map(({ number, changedHash }) => [number, changedHash !== undefined]),
+    [
+      [2, false],
+      [1, true],
+      [1, false],
+    ],
+  );
+  assert.equal(new Set(entries.map(auditEntryKey)).size, 3);
 });
 
 test('a run that ends on a console with a slow clock is one row', async (t) => {

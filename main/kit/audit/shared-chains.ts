@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { parsedOr } from '../../../shared/errors/discard.ts';
 import { AUDIT_SIDES, type AuditEntry, type AuditFault } from '../../../shared/model/audit.ts';
 import type { TeamConsole } from '../../../shared/model/team.ts';
-import { auditFault, createAuditChainVerifier, parseAuditLine } from './chain.ts';
+import { auditFault, hashOfAuditLine, parseAuditLine } from './chain.ts';
 import { auditLogSizeBytes, readLines } from './log-file.ts';
 
 /** The entries of one console about one connection. Their numbers skip, because its other entries are not shared. */
@@ -99,7 +99,14 @@ const SharedEntry = z.object({
 export function parseSharedAuditLine(line: string, { profileId, console }: SharedAuditChain): AuditEntry | null {
   const entry = parsedOr(undefined, () => SharedEntry.safeParse(JSON.parse(line)).data as AuditEntry | undefined);
   if (entry === undefined) return null;
-  return { ...entry, target: profileId, ...(entry.target !== profileId && { writtenTarget: entry.target }), console };
+  const actual = hashOfAuditLine(line);
+  return {
+    ...entry,
+    ...(actual !== entry.hash && { changedHash: actual }),
+    target: profileId,
+    ...(entry.target !== profileId && { writtenTarget: entry.target }),
+    console,
+  };
 }
 
 /** Finds an entry that was changed on its own machine before it was sent. The history's signatures cover what happens to it later. */
@@ -108,9 +115,8 @@ export function findSharedChainFault(chain: SharedAuditChain): AuditFault | null
   for (const line of chain.lines) {
     const entry = parseSharedAuditLine(line, chain);
     if (entry === null) return auditFault('unreadable', numberOf(line) ?? last.number + 1);
-    const { number, prevHash } = entry;
-    const fault = createAuditChainVerifier(number - 1).take(Buffer.from(line));
-    if (fault !== null) return fault;
+    const { number, prevHash, changedHash } = entry;
+    if (changedHash !== undefined) return auditFault('changed', number);
     if (number <= last.number || (number === last.number + 1 && prevHash !== last.hash))
       return auditFault('order', number);
     last = entry;

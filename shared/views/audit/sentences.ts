@@ -15,14 +15,15 @@ export interface AuditWords {
 
 /** An action of a later release has no sentence, and is shown as the log names it. */
 export function auditSentence(
-  { action, who: person, subject, console }: AuditEntry,
+  { action, who: person, subject, console, changedHash }: AuditEntry,
   connection: string,
   { runbook, say }: AuditWords,
   who = personAndMachine(person, console?.machine),
 ): string {
   const key = `audit.did.${action}`;
   const values = { who, action, connection, subject: runbook ? say({ key: 'title' }, runbook) : subject };
-  return say({ key: Object.hasOwn(en, key) ? key : 'audit.did.other', values });
+  const sentence = say({ key: Object.hasOwn(en, key) ? key : 'audit.did.other', values });
+  return changedHash === undefined ? sentence : say({ key: 'audit.changed', values: { sentence } });
 }
 
 /** Results are the log's own words, such as `blocked: why`. One that is not known here stays as it is. */

@@ -57,7 +57,10 @@ test('an incident is led and closed from a console with a slower clock, and read
 
   for (const { app, profileId } of [day, night]) {
     const { incident, timeline } = await stateOf(app, 'incident.watch', { incidentId });
-    assert.deepEqual([incident.profileId, incident.phase, incident.closedMs !== null], [profileId, 'resolve', true]);
+    assert.deepEqual(
+      [incident.profileId, incident.profileName, incident.phase, incident.closedMs !== null],
+      [profileId, profileId, 'resolve', true],
+    );
     const notes = sortedIncidentTimeline(timeline).filter(({ kind }) => kind === 'note');
     assert.deepEqual(
       notes.map((note) => [note.detail, note.by, note.machine]),
