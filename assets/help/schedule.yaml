@@ -32,6 +32,8 @@ trouble:
     ar: لم يُنفَّذ شيء. تحتاج المهمة إلى مرصد مفتوح أو cron أو systemd، وإلى كلمات مرور لا يلزم أن يكتبها أحد.
   - en: A runbook is not offered. One that has manual steps or needs an approval cannot run unattended.
     ar: لا يظهر أحد الـ runbooks. ما فيه خطوات يدوية أو يحتاج إلى موافقة لا يعمل وحده.
+  - en: Another console has already scheduled it. To run it on both machines, select **Schedule it here too**, or add `--allow-duplicate`.
+    ar: العمل مجدول على جهاز آخر. لتنفيذه على الجهازين اختر **جدولته هنا أيضًا**، أو أضف `--allow-duplicate`.
 next: [alerts]
 keywords: [cron, systemd timer]
 more: [docs/unattended.md, docs/runbooks.md#schedules-and-incidents, docs/on-a-server.md#schedules-without-a-console]

@@ -8,6 +8,7 @@ import {
   type SchedulesState,
   type UnschedulableReason,
 } from '../model/schedule.ts';
+import type { SharedSchedule } from '../model/places/shared-schedule.ts';
 import type { Language, Wording } from '../text.ts';
 
 const OnSchedule = z.strictObject({ id: z.string().max(100) });
@@ -91,6 +92,11 @@ export const schedulesContract = {
     'write',
     z.strictObject({ profileId: z.string().max(100), recoveryText: z.string().max(200) }),
   ),
+  /** The schedules of the other consoles, as far as this one has read their history. `profileId` null: of all connections. */
+  'schedules.shared': defineRpcCall<readonly SharedSchedule[]>()(
+    'read',
+    z.strictObject({ profileId: z.string().max(100).nullable() }),
+  ),
   /** `id` null: a new one. `confirmation`: the profile's name, where the runbook changes a production profile. */
   'schedules.save': defineRpcCall<Schedule>()(
     'write',
@@ -98,6 +104,8 @@ export const schedulesContract = {
       id: z.string().max(100).nullable(),
       schedule: ScheduleDraft,
       confirmation: z.string().max(200).default(''),
+      /** Without it, a new schedule is refused while another console has one that does the same. */
+      allowDuplicate: z.boolean().default(false),
     }),
   ),
   'schedules.remove': defineRpcCall<null>()('write', OnSchedule),

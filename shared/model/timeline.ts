@@ -190,6 +190,10 @@ export interface EventOffers {
 export interface TimelineMark extends DataLossEvent, EventOffers {
   /** It has a `restore`. */
   readonly isRestorable: boolean;
+  /** The id of another console's run that has restored its data since. Its offers are then not shown. */
+  readonly restoredBy?: string;
+  /** Those of the runs that it names which another console has. */
+  readonly otherConsoles?: readonly Readonly<Record<'runId' | 'operator' | 'machine', string>>[];
 }
 
 export interface BackupTimeline extends TimePeriod {

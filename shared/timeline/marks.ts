@@ -2,7 +2,7 @@
 
 import { limits } from '../limits.ts';
 import type { Health } from '../model/health.ts';
-import type { DataLossEvent, EventOffers, WriteOutcome } from '../model/timeline.ts';
+import type { TimelineMark, DataLossEvent, EventOffers, WriteOutcome } from '../model/timeline.ts';
 import { formatExactUtcTime } from '../backups/moment.ts';
 import { someOf, type Text } from '../text.ts';
 import { viewText } from '../views/view.ts';
@@ -188,9 +188,15 @@ function describeSample(event: JudgedEvent): readonly Text[] {
 }
 
 /** What to know before the event is reverted or restored. */
-export function describeEventNotes(event: JudgedEvent): readonly Text[] {
-  const { unsure, earlierMs, mayGoOn, revertedBy, undoneBy } = event;
-  if (revertedBy) return [viewText('timeline.mark.reverted', { run: revertedBy })];
+export function describeEventNotes(
+  event: JudgedEvent & Pick<TimelineMark, 'restoredBy' | 'otherConsoles'>,
+): readonly Text[] {
+  const { unsure, earlierMs, mayGoOn, revertedBy, undoneBy, restoredBy, otherConsoles = [] } = event;
+  const elsewhere = otherConsoles.map(({ runId: run, operator, machine }) =>
+    viewText(run === restoredBy ? 'timeline.mark.restored' : 'timeline.mark.elsewhere', { run, operator, machine }),
+  );
+  if (revertedBy) return [viewText('timeline.mark.reverted', { run: revertedBy }), ...elsewhere];
+  if (restoredBy) return [...describeEventRun(event), ...elsewhere];
   return [
     ...describeEventRun(event),
     ...describeSample(event),
@@ -198,6 +204,7 @@ export function describeEventNotes(event: JudgedEvent): readonly Text[] {
     ...(unsure ? [viewText('timeline.mark.unsure', { groups: unsure })] : []),
     ...(earlierMs ? [viewText('timeline.mark.earlier', { at: formatExactUtcTime(earlierMs) })] : []),
     ...(undoneBy ? [viewText('timeline.mark.undone', { run: undoneBy })] : []),
+    ...elsewhere,
   ];
 }
 

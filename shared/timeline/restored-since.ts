@@ -14,14 +14,21 @@ function mayShareKeys(...patterns: readonly [string, string]): boolean {
 }
 
 /** A loss without names, such as a flush, is dealt with only by a restore of all keys, or by any restore of MongoDB. An undo brings it back. */
-export function isRestoredSince(runs: readonly RestoreRun[], { database, atMs, collections, families }: Loss): boolean {
+export function isRestoredSince(runs: readonly RestoreRun[], loss: Loss): boolean {
+  return lastRestoreSince(runs, loss)?.restored !== undefined;
+}
+
+/** The last run that has restored some of the lost data, or has undone such a restore. */
+export function lastRestoreSince<Run extends RestoreRun>(
+  runs: readonly Run[],
+  { database, atMs, collections, families }: Loss,
+): Run | undefined {
   const meets = (restored: string): boolean =>
     database === 'redis'
       ? restored === '*' || (families ?? []).some((lost) => mayShareKeys(restored, lost))
       : (collections ?? ['*']).some((lost) => matchesWildcard(restored, lost) || matchesWildcard(lost, restored));
-  const last = runs
+  return runs
     .filter(({ status, endedMs }) => status === 'done' && endedMs! >= atMs)
     .filter(({ restored, unrestored }) => (restored ?? unrestored)?.[database].some(meets))
     .sort((a, b) => b.endedMs! - a.endedMs!)[0];
-  return last?.restored !== undefined;
 }

@@ -39,6 +39,7 @@ import { styleTerminalText } from '../../terminal/printer.ts';
 import { marsadCommand, runbookCommand } from '../../../shared/writers/marsad-command.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import { catchUpWithTeam } from '../../terminal/team.ts';
 
 const t = terminalWords(en, ar);
 
@@ -77,7 +78,8 @@ export function registerTimeline(backups: Command): void {
           kind: 'flushall, flushdb, deletes, drop, drop-database, rename, updates',
           ...jsonOutputFields('fields', 'families', 'redisDatabase', 'group', 'unsure', 'revertRun'),
           run: jsonOutputFields('runId', 'runbookId', 'operator'),
-          ...jsonOutputFields('earlierMs', 'mayGoOn', 'revertedBy', 'undoneBy'),
+          ...jsonOutputFields('earlierMs', 'mayGoOn', 'revertedBy', 'undoneBy', 'restoredBy'),
+          otherConsoles: [jsonOutputFields('runId', 'operator', 'machine')],
           loss: 'loss, no-loss, unknown',
           sample: { found: jsonOutputFields('created', 'unchanged', 'refreshed', 'job', 'unclear', 'lost'), scale: '' },
           revert: t('json.revert'),
@@ -88,6 +90,7 @@ export function registerTimeline(backups: Command): void {
     },
     async read(session, { days = 7 }: ViewCommandOptions & { readonly days?: number }) {
       const { profile } = await connectProfile(session);
+      await catchUpWithTeam(session);
       const asked = { profileId: profile.id, lengthMs: days * DAY_MS, patienceMs: NAMES_WITHIN_MS };
       const timeline = await session.app.call('timeline.read', asked);
       const marks = timeline.marks.map((mark) => ({
@@ -111,14 +114,16 @@ export function registerTimeline(backups: Command): void {
           ...(mark.undoneBy
             ? [draw.command(runbookCommand('plan', 'backup.revert', { undo: mark.undoneBy }, profileId))]
             : []),
-          ...(mark.revert && !mark.revertedBy
+          ...(mark.revert && !mark.revertedBy && !mark.restoredBy
             ? [draw.command(runbookCommand('run', 'backup.revert', mark.revert, profileId))]
             : []),
-          ...(mark.restore
-            ? [draw.command(runbookCommand('run', 'backup.restore', mark.restore, profileId))]
-            : mark.revertRun
-              ? []
-              : [`  ${draw.say('timeline.notCovered')}`]),
+          ...(mark.restoredBy
+            ? [draw.command(marsadCommand('runs show', [mark.restoredBy]))]
+            : mark.restore
+              ? [draw.command(runbookCommand('run', 'backup.restore', mark.restore, profileId))]
+              : mark.revertRun
+                ? []
+                : [`  ${draw.say('timeline.notCovered')}`]),
         ]),
         ...(moreMarks > 0 ? [t('timeline.more', { moreMarks })] : []),
       ]),

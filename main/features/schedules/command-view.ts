@@ -1,6 +1,7 @@
 // Schedules and their outcomes as the command line prints them.
 
 import type { ScheduleOutcome, ScheduleRow } from '../../../shared/model/schedule.ts';
+import type { SharedSchedule } from '../../../shared/model/places/shared-schedule.ts';
 import { formatCliDateTime } from '../../terminal/figures.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
 import { styleTerminalText } from '../../terminal/printer.ts';
@@ -32,8 +33,35 @@ export function scheduleView({ schedule, inWords, nextMs, last }: ScheduleRow) {
   };
 }
 
-export function formatScheduleTable(rows: readonly ScheduleRow[]): string[] {
-  if (rows.length === 0) return [t('none')];
+export function sharedScheduleView({ inWords, console: { operator, machine }, ...schedule }: SharedSchedule) {
+  return { ...schedule, inWords: inWords[spokenLanguage()], operator, machine };
+}
+
+/** `none` stands for the table while no console has a schedule. */
+export function formatAllSchedules(
+  rows: readonly ScheduleRow[],
+  shared: readonly SharedSchedule[],
+  none: string,
+): string[] {
+  const own = rows.length > 0 ? formatScheduleTable(rows) : [];
+  if (shared.length === 0) return own.length > 0 ? own : [none];
+  const others = formatTable(
+    headings('schedule', 'runs', 'profile', 'when', 'operator', 'machine'),
+    shared.map(({ name, runbookId, profileId, inWords, timeZone, enabled, console }) =>
+      [
+        name,
+        runbookId,
+        profileId,
+        enabled ? `${inWords[spokenLanguage()]} (${timeZone})` : t('isOff'),
+        console.operator,
+        console.machine,
+      ].map((cell) => escapeForTerminal(cell)),
+    ),
+  );
+  return [...own, ...(own.length > 0 ? [''] : []), t('shared'), ...others];
+}
+
+function formatScheduleTable(rows: readonly ScheduleRow[]): string[] {
   return formatTable(
     headings('schedule', 'runs', 'profile', 'when', 'next', 'last'),
     rows.map(({ id, schedule, runbookId, inWords, nextMs, last, current }) => [
@@ -52,7 +80,19 @@ export function formatScheduleTable(rows: readonly ScheduleRow[]): string[] {
 }
 
 function headings(
-  ...names: readonly ('schedule' | 'runs' | 'profile' | 'when' | 'next' | 'last' | 'due' | 'result' | 'run')[]
+  ...names: readonly (
+    | 'schedule'
+    | 'runs'
+    | 'profile'
+    | 'when'
+    | 'next'
+    | 'last'
+    | 'due'
+    | 'result'
+    | 'run'
+    | 'operator'
+    | 'machine'
+  )[]
 ) {
   return names.map((name) => ({ title: t(`column.${name}`, { zone: localTimeZone() }).toUpperCase() }));
 }

@@ -10,7 +10,7 @@ import { requireNoMissingArguments } from '../../terminal/confirm-target.ts';
 import { requireRunbookById } from '../runs/known-run.ts';
 import { missingParameters, parseKeyValueArguments, parseIntegerOption } from '../../terminal/parameters.ts';
 import { styleTerminalText } from '../../terminal/printer.ts';
-import { formatScheduleOutcomeTable, formatScheduleTable, scheduleView } from './command-view.ts';
+import { formatAllSchedules, formatScheduleOutcomeTable, scheduleView, sharedScheduleView } from './command-view.ts';
 import {
   addCommonCliOptions,
   runWithApp,
@@ -28,6 +28,7 @@ import { localTimeZone } from '../../../shared/input/time-zone.ts';
 import { trialPlanLines, tryScheduledPlan } from './trial-plan.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import { catchUpWithTeam } from '../../terminal/team.ts';
 
 const t = terminalWords(en, ar);
 
@@ -35,6 +36,7 @@ const schedulesJson = (): string => `
 JSON (--json):
   list, next: schedules[]: id, name, runbookId, profileId, parameters, cron, timeZone, inWords, missed, enabled, notify,
               nextMs[], last: ${t('json.last')}
+  list:       otherConsoles[]: id, name, runbookId, profileId, parameters, cron, timeZone, inWords, enabled, operator, machine
   history:    outcomes[]: scheduleId, dueMs, claimedMs, endedMs, kind ("due" | "catch-up" | "by-hand"), result, skipped, runId,
               missedBefore, error, retry
   run:        outcomes[], ${t('json.asAbove')}
@@ -56,6 +58,7 @@ interface AddOptions extends CommonCliOptions {
   readonly notify: 'failure' | 'always' | 'never';
   readonly channels: string;
   readonly confirm?: string;
+  readonly allowDuplicate?: boolean;
 }
 
 export function registerSchedule(program: Command): void {
@@ -64,7 +67,7 @@ export function registerSchedule(program: Command): void {
     addCommonCliOptions(schedule.command(usage)).description(description);
 
   command('list', t('help.schedule.list')).action((options: CommonCliOptions) =>
-    runWithApp(options, async (session) => printRows(session, rowsOf(await known(session), options))),
+    runWithApp(options, (session) => printList(session, options)),
   );
   command('next [schedule]', t('help.schedule.next'))
     .option('--count <number>', t('help.schedule.next.count'), '5')
@@ -89,6 +92,7 @@ export function registerSchedule(program: Command): void {
     )
     .option('--channels <list>', t('help.schedule.add.channels', { channels: CHANNELS.join(',') }), 'desktop')
     .option('--confirm <target>', t('help.schedule.add.confirm'))
+    .option('--allow-duplicate', t('help.schedule.add.duplicate'))
     .action((runbookId: string, words: readonly string[], options: AddOptions) =>
       runWithApp(options, (session) => add(session, runbookId, words, options)),
     );
@@ -141,8 +145,13 @@ function oneOf({ schedules }: SchedulesState, wanted: string): ScheduleRow {
   throw appError('not_found', 'schedules.no-schedule', { wanted, ids: ids.join(', ') });
 }
 
-function printRows({ printer }: AppSession, rows: readonly ScheduleRow[]): void {
-  printer.result({ schedules: rows.map(scheduleView) }, () => formatScheduleTable(rows));
+async function printList(session: AppSession, options: CommonCliOptions): Promise<void> {
+  const rows = rowsOf(await known(session), options);
+  await catchUpWithTeam(session);
+  const shared = await session.app.call('schedules.shared', { profileId: options.profile ?? null });
+  session.printer.result({ schedules: rows.map(scheduleView), otherConsoles: shared.map(sharedScheduleView) }, () =>
+    formatAllSchedules(rows, shared, t('none')),
+  );
 }
 
 async function printNext(
@@ -194,6 +203,7 @@ async function add(
   requireNoMissingArguments(runbookId, missingParameters(parameters, runbook));
   const connection = chooseProfile(await profileRows(session), options.profile);
   const { profile } = connection;
+  await catchUpWithTeam(session);
   const saved = await app.call('schedules.save', {
     id: null,
     schedule: {
@@ -208,6 +218,7 @@ async function add(
       notify: { on: options.notify, channels: channelsOf(options.channels) },
     },
     confirmation: options.confirm ?? '',
+    allowDuplicate: options.allowDuplicate ?? false,
   });
   const row = oneOf(await known(session), saved.id);
   const [at] = row.nextMs;

@@ -8,14 +8,32 @@ import { findRunbookInfo } from '../../runbooks/engine/runbook.ts';
 import { startSchedules } from './start-schedules.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { SchedulesServices } from './services.ts';
+import type { SharedSchedules } from './team/shared-schedules.ts';
 
 export async function schedulesHandlers(engine: SchedulesServices): Promise<Handlers<typeof schedulesContract>> {
   const schedules = await startSchedules(engine);
   const { scheduler } = schedules;
+  const own = () => Object.values(scheduler.state.get().state.schedules).map(({ schedule }) => schedule);
+  const atStart = own();
+  let loading: Promise<SharedSchedules> | undefined;
+  // Every command starts this feature, and few need the team.
+  const shared = (): Promise<SharedSchedules> =>
+    (loading ??= import('./team/shared-schedules.ts').then((module) =>
+      module.createSharedSchedules(engine, own, atStart),
+    ));
+  const post = (): Promise<void> =>
+    shared()
+      .then((each) => each.post())
+      .catch((error: unknown) => engine.log.error('schedules.trouble', { error }));
+  // A command posts only what it changes or runs, so that the others need not open the history.
+  if (engine.host.face !== 'command-line') {
+    engine.lifetime.add(scheduler.state.subscribe(() => void post()));
+    void post();
+  }
 
   async function changed<Result>(action: string, id: string, work: () => Promise<Result>): Promise<Result> {
     const { profileId } = await schedules.find(id);
-    return runAudited(engine, { action, profileId, subject: id }, work);
+    return runAudited(engine, { action, profileId, subject: id }, work).finally(post);
   }
 
   return {
@@ -31,10 +49,17 @@ export async function schedulesHandlers(engine: SchedulesServices): Promise<Hand
       runAudited(engine, { action: 'backupKey.keep', profileId, subject: profileId }, async () =>
         (await import('./policy/keep-backup-key.ts')).keepBackupKey(engine, profileId, recoveryText),
       ),
-    'schedules.save': ({ id, schedule, confirmation }) =>
-      runAudited(engine, { action: 'schedule.save', profileId: schedule.profileId, subject: schedule.runbookId }, () =>
-        schedules.save(id, schedule, confirmation),
-      ),
+    'schedules.shared': async ({ profileId }) =>
+      (await shared()).list().filter((each) => each.profileId === (profileId ?? each.profileId)),
+    'schedules.save': ({ id, schedule, confirmation, allowDuplicate }) =>
+      runAudited(
+        engine,
+        { action: 'schedule.save', profileId: schedule.profileId, subject: schedule.runbookId },
+        async () => {
+          if (id === null && !allowDuplicate) (await shared()).requireNoDuplicate(schedule);
+          return schedules.save(id, schedule, confirmation);
+        },
+      ).finally(post),
     'schedules.remove': ({ id }) => changed('schedule.remove', id, () => schedules.remove(id)).then(() => null),
     'schedules.setEnabled': ({ id, enabled }) =>
       changed(enabled ? 'schedule.enable' : 'schedule.disable', id, () => schedules.setEnabled(id, enabled)).then(
@@ -53,6 +78,7 @@ export async function schedulesHandlers(engine: SchedulesServices): Promise<Hand
     },
     'schedules.runDue': async ({ onProfile }) => {
       const outcomes = await scheduler.runDue(onProfile);
+      if (outcomes.length > 0) await post(); // the file may be an earlier release's, or edited by hand
       await engine.notifier.idle();
       return outcomes;
     },

@@ -15,5 +15,6 @@ export type SchedulesServices = Services<
   | 'scratch'
   | 'notifier'
   | 'alerts'
+  | 'team'
   | 'watchSchedules'
 >;

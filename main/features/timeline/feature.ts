@@ -4,6 +4,7 @@ import { timelineContract } from '../../../shared/contract/timeline.ts';
 import { dataLossEventId } from '../../../shared/timeline/marks.ts';
 import type { Feature } from '../feature.ts';
 import { type TimelineServices, openBackupPreviewStream } from './preview.ts';
+import { withWorkOfOtherConsoles } from './other-consoles.ts';
 
 export const feature: Feature<typeof timelineContract, TimelineServices> = {
   contract: timelineContract,
@@ -11,7 +12,13 @@ export const feature: Feature<typeof timelineContract, TimelineServices> = {
     const { readRecentLosses, createBackupTimelineReader } = await import('../../backup/timeline.ts');
     const read = createBackupTimelineReader(engine);
     return {
-      'timeline.read': async (asked) => read((await engine.fleet.storesOf(asked.profileId)).backups, asked),
+      async 'timeline.read'(asked) {
+        const { profileId } = asked;
+        const timeline = await read((await engine.fleet.storesOf(profileId)).backups, asked);
+        return engine.team.isShared(profileId)
+          ? withWorkOfOtherConsoles(timeline, profileId, engine.runbooks)
+          : timeline;
+      },
       'timeline.losses': async ({ profileId }) =>
         (await readRecentLosses((await engine.fleet.storesOf(profileId)).backups, profileId, read, engine.clock.now()))
           .losses,

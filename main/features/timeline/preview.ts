@@ -7,7 +7,7 @@ import { createLiveState } from '../../kit/live.ts';
 import type { RunbookContext } from '../../runbooks/engine/runbook.ts';
 import type { Services } from '../feature.ts';
 
-export type TimelineServices = Services<'clock' | 'lifetime' | 'fleet' | 'contextOf'>;
+export type TimelineServices = Services<'clock' | 'lifetime' | 'fleet' | 'contextOf' | 'runbooks' | 'team'>;
 
 export async function openBackupPreviewStream<Result>(
   engine: TimelineServices,

@@ -15,10 +15,10 @@ import {
 } from '../../../shared/model/schedule.ts';
 import { Button } from '../../components/Button.tsx';
 import { Dialog } from '../../components/Dialog.tsx';
-import { ErrorNote, Skeleton } from '../../components/States.tsx';
+import { ErrorNote, Notice, Skeleton } from '../../components/States.tsx';
 import { CheckboxField, FormSections, SelectField, TextField } from '../../components/Field.tsx';
 import { showToast } from '../../components/toasts.ts';
-import { translateError, sayText, useWords } from '../../words/words.ts';
+import { translateError, sayText, sayWording, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
@@ -38,6 +38,8 @@ import {
 import { type ScheduleSectionProps, useCronPreview, ScheduleCronSection } from './ScheduleCronSection.tsx';
 import { scheduleToDraft } from '../../../shared/backups/stores/policy.ts';
 import { blockingChecks } from '../../../shared/model/runs/verdict.ts';
+import { findDuplicateSchedule } from '../../../shared/model/places/shared-schedule.ts';
+import { useSharedSchedules } from './team/use-shared-schedules.ts';
 import en from './en.json';
 import commonEn from '../../words/en.json';
 import { FoldList, Fold } from '../../components/Screen.tsx';
@@ -100,11 +102,16 @@ function LoadedEditor({
     (each) => each.asksName && (each === chosen || (policy.changesRetention && each.id === 'backup.retain')),
   );
   const profileName = row?.profile.name ?? '';
+  const shared = useSharedSchedules(profileId);
+  const duplicate =
+    schedule === null && runbook && findDuplicateSchedule(scheduleDraftToSubmit(draft, runbook), shared);
+  const [allowDuplicate, setAllowDuplicate] = useState(false);
 
   const canSave =
     isScheduleDraftComplete(draft, runbook) &&
     chosen?.refusal === null &&
     policy.isValid &&
+    (!duplicate || allowDuplicate) &&
     !findInvalidField(runbook?.fields ?? [], draft.parameters, error) &&
     preview?.problem === null &&
     (!asksName || confirmation === profileName) &&
@@ -127,7 +134,12 @@ function LoadedEditor({
     try {
       if (!(await policy.save(confirmation))) return setSaving(false);
       const submitted = scheduleDraftToSubmit(draft, runbook);
-      const saved = await call('schedules.save', { id: schedule?.id ?? null, schedule: submitted, confirmation });
+      const saved = await call('schedules.save', {
+        id: schedule?.id ?? null,
+        schedule: submitted,
+        confirmation,
+        allowDuplicate,
+      });
       showToast({ health: 'healthy', text: t('editor.saved', { name: saved.name }) });
       onSaved(saved);
       void warnIfBlocked(saved, runbook);
@@ -157,6 +169,18 @@ function LoadedEditor({
       }
     >
       <FormSections>
+        {duplicate && (
+          <Notice
+            health="attention"
+            title={t('shared.duplicate')}
+            action={
+              <CheckboxField label={t('shared.allow')} isSelected={allowDuplicate} onChange={setAllowDuplicate} />
+            }
+          >
+            {sayWording(duplicate.inWords)} <bdi>({duplicate.timeZone})</bdi>.{' '}
+            {t('shared.by', { operator: duplicate.console.operator, machine: duplicate.console.machine })}
+          </Notice>
+        )}
         <ScheduleCronSection draft={draft} change={change} preview={preview}>
           {policy.fields}
         </ScheduleCronSection>

@@ -22,6 +22,8 @@ import { ScheduleInspector } from './ScheduleInspector.tsx';
 import { ScheduleTable } from './ScheduleTable.tsx';
 import { ScheduleTimeline } from './ScheduleTimeline.tsx';
 import { SchedulerUnitFilesDialog } from './SchedulerUnitFilesDialog.tsx';
+import { SharedScheduleTable } from './team/SharedScheduleTable.tsx';
+import { useSharedSchedules } from './team/use-shared-schedules.ts';
 import en from './en.json';
 
 type Open =
@@ -108,6 +110,7 @@ interface SchedulesProps {
 function Schedules({ state, profileId, choices, onEdit, onPreset }: SchedulesProps) {
   const t = useWords(en);
   const { id: asked } = useRoute();
+  const shared = useSharedSchedules(profileId);
   const all = Object.values(state.schedules);
   const rows = all
     .filter(({ schedule }) => schedule.profileId === profileId)
@@ -120,8 +123,9 @@ function Schedules({ state, profileId, choices, onEdit, onPreset }: SchedulesPro
     .sort((a, b) => b.dueMs - a.dueMs);
   return (
     <LayoutRows>
+      {shared.length > 0 && <SharedScheduleTable schedules={shared} />}
       {selected === undefined ? (
-        <NothingYet choices={choices} onPreset={onPreset} />
+        shared.length === 0 && <NothingYet choices={choices} onPreset={onPreset} />
       ) : (
         <>
           <ScheduleTimeline rows={rows} selectedId={selected.id} onSelect={select} />

@@ -23,11 +23,16 @@ async function consoleOn(store: string, id: string, keep = { count: 5 }) {
   const started = await startConsole({
     lifetime: servers.lifetime,
     folder: await servers.newFolder('console'),
+    operator: `operator of ${id}`,
     mongo: { seeds: set.seeds, name: set.name },
     profile: { id, name: id, stores: [{ kind: 'local', id: 'shared', folder: store, keep }] },
   });
   const { backups } = await started.engine.fleet.storesOf(id);
   return { ...started, backups, run: (runbookId, parameters = {}) => runRunbook(started, runbookId, parameters) };
+}
+
+async function exchange(...consoles): Promise<void> {
+  for (const { engine, profileId } of consoles) await engine.team.sync(profileId);
 }
 
 test('a console counts and restores the backups that another one took of its servers, and never deletes them', async () => {
@@ -95,4 +100,66 @@ test('claims, RTOs and timings that two consoles write at the same time all coun
   assert.deepEqual(Object.keys(await readStoredClaims(stores[0], id)).sort(), ['key1', 'key2', 'old']);
   assert.deepEqual(await readRestoreTimings(both[0].backups, 'shop'), [0, 1, 2].map(timing));
   assert.equal(await readRtoTarget(both[1].backups, 'shop'), 1000);
+});
+
+test('a console lists the schedules of another, adds no duplicate unless told to, and runs none of them', async () => {
+  const store = await servers.newFolder('store');
+  const [timer, desk] = [await consoleOn(store, 'shop'), await consoleOn(store, 'prod')];
+  const add = ({ app, profileId }, more = {}) => {
+    const times = { cron: '* * * * *', timeZone: 'UTC', missed: 'catch-up', enabled: true };
+    const schedule = { name: 'Backup', profileId, runbookId: 'backup.take', parameters: {}, ...times };
+    return app.call('schedules.save', {
+      id: null,
+      schedule: { ...schedule, notify: { on: 'never', channels: [] } },
+      ...more,
+    });
+  };
+  const listed = async () => {
+    await exchange(timer, desk);
+    return (await desk.app.call('schedules.shared', { profileId: 'prod' })).map(({ id, console }) => [
+      id,
+      console.operator,
+    ]);
+  };
+  const { id } = await add(timer);
+  assert.deepEqual(await listed(), [[id, 'operator of shop']]);
+  await assert.rejects(desk.app.call('schedules.runNow', { id }), { code: 'not_found' });
+  await assert.rejects(add(desk), { id: 'schedules.duplicate' });
+  await add(desk, { allowDuplicate: true });
+
+  await timer.app.call('schedules.remove', { id });
+  assert.deepEqual(await listed(), []);
+  const damaged = {
+    id,
+    name: 'Backup',
+    runbookId: 'backup.take',
+    parameters: {},
+    cron: 'x',
+    timeZone: 'UTC',
+    enabled: true,
+  };
+  await timer.engine.team.post('schedules', 'shop', 'shop', JSON.stringify({ schedules: [damaged] }));
+  assert.deepEqual(await listed(), []);
+});
+
+test('the timeline names the restore that another console has made', async () => {
+  const store = await servers.newFolder('store');
+  const [timer, desk] = [await consoleOn(store, 'shop'), await consoleOn(store, 'prod')];
+  const carts = client.db('team_carts').collection('carts');
+  await carts.insertOne({ _id: 1 }, MAJORITY);
+  await timer.run('backup.take');
+  await carts.drop(MAJORITY);
+  await timer.run('backup.oplog-slice');
+  const dropSeenBy = async ({ app, profileId }) =>
+    (await app.call('timeline.read', { profileId, lengthMs: 3_600_000, patienceMs: 60_000 })).marks[0];
+  const { restore, restoredBy } = await dropSeenBy(desk);
+  assert.equal(restoredBy, undefined);
+
+  const { run } = await timer.run('backup.restore', restore);
+  await exchange(timer, desk);
+  const mark = await dropSeenBy(desk);
+  assert.deepEqual(
+    [mark.restoredBy, mark.otherConsoles.map(({ operator }) => operator)],
+    [run.id, ['operator of shop']],
+  );
 });

@@ -39,7 +39,7 @@ import {
 import { addBucketOptions } from '../../fleet/connections/store-options.ts';
 import { requireRunbookById } from '../../runs/known-run.ts';
 import ar from '../ar.json' with { type: 'json' };
-import { formatScheduleTable, scheduleView } from '../command-view.ts';
+import { formatAllSchedules, scheduleView, sharedScheduleView } from '../command-view.ts';
 import en from '../en.json' with { type: 'json' };
 import { readSchedulePasswords } from '../timer/timer-passwords.ts';
 import { trialPlanLines, tryScheduledPlan } from '../trial-plan.ts';
@@ -56,6 +56,8 @@ import {
   describeRecipients,
   prepareRecipients,
 } from './recipient-options.ts';
+import { catchUpWithTeam } from '../../../terminal/team.ts';
+import { requireNoDuplicateSchedule } from '../team/require-no-duplicate.ts';
 
 const t = terminalWords(en, ar);
 
@@ -65,12 +67,13 @@ interface PolicyOptions extends SaveOptions, StoreEditOptions, RecipientOptions,
   readonly drill?: 'weekly' | 'off';
   readonly users?: 'all' | 'databases' | 'none';
   readonly exclude?: string;
+  readonly allowDuplicate?: boolean;
 }
 
 const POLICY_RUNBOOKS = ['backup.take', 'backup.retain', 'backup.drill'];
 const POLICY_JSON = `
 JSON (--json):
-  stores[], schedules[], recipients[], hasHeartbeat, drillObstacles[], isEncrypted, leftOut[], today: state, reasons[]`;
+  stores[], schedules[], otherConsoles[], recipients[], hasHeartbeat, drillObstacles[], isEncrypted, leftOut[], today: state, reasons[]`;
 
 export function registerPolicy(backups: Command): void {
   const policy = addCommonCliOptions(backups.command('policy'))
@@ -82,6 +85,7 @@ export function registerPolicy(backups: Command): void {
     .option('--exclude <patterns>', t('help.policy.exclude'))
     .addOption(new Option('--drill <when>', t('help.policy.drill')).choices(['weekly', 'off']))
     .option('--untested', t('help.policy.untested'))
+    .option('--allow-duplicate', t('help.schedule.add.duplicate'))
     .option('--confirm <name>', t('help.policy.confirm'), '')
     .option('--reason <text>', t('help.policy.reason'), '')
     .addHelpText('after', `\n${t('help.policy.more')}\n${POLICY_JSON}`)
@@ -100,12 +104,20 @@ async function runPolicy(session: AppSession, options: PolicyOptions): Promise<v
   const isSetUp = (at ?? timeZone ?? keep ?? drill ?? users ?? exclude) !== undefined;
   // Everything that can be refused comes before the first change.
   const changes = isSetUp ? await scheduleChanges(session, edited, options) : [];
+  await catchUpWithTeam(session);
+  const shared = (await session.app.call('schedules.shared', { profileId: before.id })).filter(({ runbookId }) =>
+    POLICY_RUNBOOKS.includes(runbookId),
+  );
+  for (const { id, schedule } of options.allowDuplicate ? [] : changes)
+    if (id === null) requireNoDuplicateSchedule(schedule, shared);
   const saveRecipients = await prepareRecipients(session, options);
   const chosen = await withChosenEncryption(session, edited, options);
   await saveEditedConnection(session, before, chosen, options);
   const saved: Schedule[] = [];
   for (const change of changes)
-    saved.push(await session.app.call('schedules.save', { ...change, confirmation: options.confirm }));
+    saved.push(
+      await session.app.call('schedules.save', { ...change, confirmation: options.confirm, allowDuplicate: true }),
+    );
   await saveRecipients();
   // The policy is saved first, so that it stands whatever becomes of the question.
   const isProposed = changes[0]?.id === null && options.encrypt === undefined;
@@ -133,6 +145,7 @@ async function runPolicy(session: AppSession, options: PolicyOptions): Promise<v
     {
       stores: profile.stores,
       schedules: rows.map(scheduleView),
+      otherConsoles: shared.map(sharedScheduleView),
       ...heard,
       today: today ?? null,
       drillObstacles,
@@ -140,7 +153,7 @@ async function runPolicy(session: AppSession, options: PolicyOptions): Promise<v
       leftOut,
     },
     () => [
-      ...(backup ? formatScheduleTable(rows) : [t('policy.none')]),
+      ...formatAllSchedules(backup ? rows : [], shared, t('policy.none')),
       '',
       ...describeStores(profile.stores),
       '',

@@ -178,9 +178,10 @@ function LaneRow({ lane, timeline }: { readonly lane: TimelineLane; readonly tim
 }
 
 /** A marker has no label, so that of a reverted event opens the revert's run, and does not plan its undo. */
-function linkOf({ revertRun, revertedBy, undoneBy, revert, restore }: TimelineMark) {
+function linkOf({ revertRun, revertedBy, restoredBy, undoneBy, revert, restore }: TimelineMark) {
   if (revertRun) return { href: href('runs', revertRun), title: 'mark.ownTitle' } as const;
   if (revertedBy) return { href: href('runs', revertedBy), title: 'mark.revertedTitle' } as const;
+  if (restoredBy) return { href: href('runs', restoredBy), title: 'mark.restoredTitle' } as const;
   if (undoneBy)
     return { href: href('runbooks', 'backup.revert', { undo: undoneBy }), title: 'mark.repeatTitle' } as const;
   if (revert) return { href: href('runbooks', 'backup.revert', revert), title: 'mark.revertTitle' } as const;

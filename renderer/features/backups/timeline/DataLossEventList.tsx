@@ -60,6 +60,17 @@ export function DataLossEventList({ timeline: { marks, moreMarks }, onLook }: Ma
             <ButtonLink href={href('runbooks', 'backup.revert', { undo: mark.revertedBy })}>
               {t('mark.undo')}
             </ButtonLink>
+          ) : mark.restoredBy ? (
+            <>
+              {mark.restore && (
+                <Button kind="quiet" onPress={() => onLook(mark)}>
+                  {t('mark.look')}
+                </Button>
+              )}
+              <ButtonLink kind="quiet" href={href('runs', mark.restoredBy)}>
+                {t('mark.run')}
+              </ButtonLink>
+            </>
           ) : mark.restore ? (
             <>
               <Button kind="quiet" onPress={() => onLook(mark)}>

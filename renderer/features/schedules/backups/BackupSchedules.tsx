@@ -13,12 +13,16 @@ import { formatDueTime } from '../format-due.ts';
 import { type ScheduleEditorProps, ScheduleEditor } from '../ScheduleEditor.tsx';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { call } from '../../../rpc/connection.ts';
+import { useSharedSchedules } from '../team/use-shared-schedules.ts';
 import { RemoveScheduleButton } from '../RemoveSchedule.tsx';
 
 export function BackupSchedules() {
   const [t, common] = [useWords(en), useWords(commonEn)];
   const profileId = useShownProfileId();
   const rows = useBackupSchedules(profileId);
+  const shared = useSharedSchedules(profileId).filter(
+    ({ runbookId, enabled }) => enabled && runbookId === 'backup.take',
+  );
   const isRetaining = useBackupSchedules(profileId, 'backup.retain').some(({ schedule }) => schedule.enabled);
   const stores = useSelectedProfileRow()?.profile.stores ?? [];
   const kept = stores.flatMap(({ id, keep }) =>
@@ -31,7 +35,18 @@ export function BackupSchedules() {
   const edit = (id?: string): void => updateRouteParams({ schedule: id }, true);
   return (
     <>
-      {rows.length === 0 && (
+      {shared.map(({ id, inWords, timeZone, console: { id: consoleId, operator, machine } }) => (
+        <div key={`${consoleId} ${id}`} className="row flex-wrap gap-8">
+          <CalendarClock size={14} className="text-muted" aria-hidden />
+          <p className="flex-[1_1_320px]">
+            <span className="font-medium">
+              {sayWording(inWords)} <bdi>({timeZone})</bdi>
+            </span>{' '}
+            <span className="ms-8 text-muted">{t('shared.by', { operator, machine })}</span>
+          </p>
+        </div>
+      ))}
+      {rows.length + shared.length === 0 && (
         <div className="row flex-wrap gap-8">
           <CalendarClock size={14} className="text-muted" aria-hidden />
           <p className="flex-[1_1_320px]">{t('backups.none')}</p>

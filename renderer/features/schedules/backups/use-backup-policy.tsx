@@ -142,7 +142,7 @@ export function useBackupPolicy(
       const mayDelete = runbooks.some(({ id, refusal }) => id === 'backup.retain' && refusal === null);
       if (retention.length > 0 && !mayDelete) showToast({ health: 'attention', text: t('keep.byHand') });
       for (const companion of [...(mayDelete ? retention : []), ...drill])
-        await call('schedules.save', { ...companion, confirmation });
+        await call('schedules.save', { ...companion, confirmation, allowDuplicate: true });
       return true;
     },
   };
