@@ -1,4 +1,4 @@
-// The changes, restores and reverts of a period. They come from the audit log, which is complete also where nobody watched the servers.
+// The changes, restores and reverts of a period. They come from the audit logs of all consoles, which are complete also where nobody watched the servers.
 
 import type { AuditEntry, AuditPage } from '../../../shared/model/audit.ts';
 import { findRunbook } from '../../../shared/runbook-id.ts';
@@ -9,14 +9,14 @@ const ENDINGS: ReadonlySet<string> = new Set(['run.end', 'run.stop', 'run.interr
 
 /** The runs that began in the period, each with its last result. A runbook that is no longer installed may have changed something. */
 export async function readChangingRuns(
-  { audit, library }: Services<'audit' | 'library'>,
+  { audit, library, team }: Services<'audit' | 'library' | 'team'>,
   profileId: string,
   fromMs: number,
   toMs: number,
 ): Promise<readonly ReportedRun[]> {
   const entries: AuditEntry[] = [];
   for (let cursor: AuditPage['cursor'] = null; ;) {
-    const page: AuditPage = await audit.search({ profileId, action: 'run.', fromMs }, { limit: 500, cursor });
+    const page: AuditPage = await audit.search({ profileId, action: 'run.', fromMs }, { limit: 500, cursor, team });
     entries.push(...page.entries);
     if (page.cursor === null) break;
     cursor = page.cursor;

@@ -10,6 +10,7 @@ import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { parseDurationOption } from '../../terminal/figures.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import { catchUpWithTeam } from '../../terminal/team.ts';
 
 const t = terminalWords(en, ar);
 
@@ -28,6 +29,7 @@ export function registerReport(program: Command): void {
       runWithApp(options, async (session) => {
         const { last, output } = options;
         const { profile } = await connectProfile(session);
+        await catchUpWithTeam(session);
         const toMs = Date.now();
         const ending = output === undefined ? '.md' : extname(output);
         if (!['.md', '.pdf'].includes(ending))

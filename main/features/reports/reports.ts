@@ -22,7 +22,7 @@ import type { Services } from '../feature.ts';
 import { backupsOfDeployment } from '../../../shared/backups/stores/own-sets.ts';
 
 export type ReportsServices = Services<
-  'host' | 'clock' | 'lifetime' | 'report' | 'language' | 'fleet' | 'notifier' | 'audit' | 'library'
+  'host' | 'clock' | 'lifetime' | 'report' | 'language' | 'fleet' | 'notifier' | 'audit' | 'library' | 'team'
 >;
 
 const ANSWER_MS = 15_000;

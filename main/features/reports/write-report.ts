@@ -8,6 +8,7 @@ import { auditWordsIn } from '../../kit/audit/row-words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import type { ReportData, ReportedRun } from './gather.ts';
+import { personAndMachine } from '../../../shared/model/audit.ts';
 
 const WORDS = { en, ar };
 
@@ -125,7 +126,7 @@ function runCells({ entry, result, runbook }: ReportedRun, language: Language): 
   const what = [title, joinAuditChoices(auditChoices(entry, words)).slice(0, 300)];
   return [
     moment(Date.parse(entry.at)),
-    entry.who,
+    personAndMachine(entry.who, entry.console?.machine),
     what.filter(Boolean).join('. '),
     entry.why,
     auditResult(result, words.say),

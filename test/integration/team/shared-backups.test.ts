@@ -142,7 +142,7 @@ test('a console lists the schedules of another, adds no duplicate unless told to
   assert.deepEqual(await listed(), []);
 });
 
-test('the timeline names the restore that another console has made', async () => {
+test('the timeline and the report name the restore that another console has made', async () => {
   const store = await servers.newFolder('store');
   const [timer, desk] = [await consoleOn(store, 'shop'), await consoleOn(store, 'prod')];
   const carts = client.db('team_carts').collection('carts');
@@ -162,4 +162,12 @@ test('the timeline names the restore that another console has made', async () =>
     [mark.restoredBy, mark.otherConsoles.map(({ operator }) => operator)],
     [run.id, ['operator of shop']],
   );
+  const period = { fromMs: run.startedMs - 60_000, toMs: Date.now() + 60_000 };
+  const report = await desk.app.call('reports.make', {
+    profileId: 'prod',
+    ...period,
+    format: 'markdown',
+    language: 'en',
+  });
+  assert.match(report.content, /operator of shop \\?\(/);
 });
