@@ -38,10 +38,10 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
   const syncs = new Map<string, Promise<ConnectionSync>>();
   /** A command reads the stores again only for the connections that it has asked about, as while it follows a run. */
   const asked = new Set<string>();
-  const closing = new AbortController();
+  const [closing, closed] = [new AbortController(), new AbortController()];
   let copy: LocalCopy | undefined;
   let runs: RunWatcher | undefined;
-  let [announcedId, hasFailed, isTicking, isClosed] = [0, false, false, false];
+  let [announcedId, hasFailed, isTicking] = [0, false, false];
 
   function openCopy(): LocalCopy {
     if (copy !== undefined) return copy;
@@ -53,7 +53,7 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
   /** A copy that cannot be read must not keep this machine from its own runs. */
   function read<Value>(instead: Value, from: (opened: LocalCopy) => Value): Value {
     try {
-      return isClosed || (copy === undefined && !existsSync(path)) ? instead : from(openCopy());
+      return closed.signal.aborted || (copy === undefined && !existsSync(path)) ? instead : from(openCopy());
     } catch (error) {
       if (!hasFailed) report(error);
       hasFailed = true;
@@ -100,7 +100,8 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
           clock,
           operator,
           dataFolder: host.paths.data,
-          report: (error) => isClosed || report(error),
+          closed: closed.signal,
+          report: (error) => closed.signal.aborted || report(error),
           stores: () => storesOf(profileId),
           runs: () => runs,
           onExchanged: () => show(sync),
@@ -116,11 +117,11 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
 
   /** Returns undefined if the copy cannot be opened, so that the caller's own work goes on. */
   async function whenShared<Result>(profileId: string, work: (sync: ConnectionSync) => Promise<Result>) {
-    if (!isShared(profileId) || isClosed) return undefined;
+    if (!isShared(profileId) || closed.signal.aborted) return undefined;
     return syncOf(profileId)
       .then(work)
       .catch((error: unknown): undefined => {
-        if (!hasFailed && !isClosed) report(error);
+        if (!hasFailed && !closed.signal.aborted) report(error);
         hasFailed = true;
       });
   }
@@ -146,7 +147,7 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
     stopListening();
     closing.abort();
     await Promise.all([...syncs.keys()].map((id) => whenShared(id, async (sync) => (await sync.exchange()).flush())));
-    isClosed = true;
+    closed.abort(appError('cancelled', 'kit.call-cancelled'));
     copy?.close();
   });
 

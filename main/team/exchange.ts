@@ -28,6 +28,8 @@ export interface ExchangeOptions {
   readonly backups: BackupCatalogue;
   readonly dataFolder: string;
   readonly clock: Clock;
+  /** Ends the requests to a bucket, whose client would otherwise keep the process alive for minutes. */
+  readonly closed: AbortSignal;
   operator(): string;
   beats(): readonly RunBeat[];
   /** A store has been read or written, or has failed. */
@@ -69,7 +71,7 @@ export class Exchange {
       const open = async () => {
         const store = await backups.find(id);
         await store.identity?.verify();
-        return store.objects;
+        return store.objects.endedBy?.(options.closed) ?? store.objects;
       };
       const store = new HistoryStore({ id, isRemote: kind !== 'local', open });
       const send = inTurns(() => this.#noting(store, 'write', () => this.#publish(store)));

@@ -19,6 +19,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly bench: Bench }>>
   applications: () => import('./applications.ts'),
   keys: () => import('./keys.ts'),
   audit: () => import('./audit.ts'),
+  team: () => import('./team/bench.ts'),
   'redis-backup': () => import('./backup/redis-backup.ts'),
   'redis-restore': () => import('./backup/redis-restore.ts'),
   'mongo-backup': () => import('./backup/mongo-backup.ts'),

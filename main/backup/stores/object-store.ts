@@ -23,6 +23,8 @@ export interface ObjectStore {
   remove(names: readonly string[]): Promise<void>;
   /** Streams, ranges, listing and removal of the objects below a name. `signal` ends requests that are under way. */
   folder(name: string, signal?: AbortSignal): ObjectStoreFolder;
+  /** The same store, whose requests end with `signal`. Those to a folder cannot be ended. */
+  endedBy?(signal: AbortSignal): ObjectStore;
 }
 
 export interface ObjectStoreFolder {

@@ -18,7 +18,13 @@ const redisSeeds = [`127.0.0.1:${node.port}`];
 const look = { id: 'look', title: 'Look', wait: '1 ms' };
 const files = [
   { runbook: 'own.look', title: 'Look', summary: 'Look', area: 'redis', steps: [look] },
-  { runbook: 'own.ask', title: 'Ask', summary: 'Ask', area: 'redis', steps: [{ id: 'ask', title: 'Ask', manual: true }] },
+  {
+    runbook: 'own.ask',
+    title: 'Ask',
+    summary: 'Ask',
+    area: 'redis',
+    steps: [{ id: 'ask', title: 'Ask', manual: true }],
+  },
 ];
 const common = { redisSeeds, files };
 
@@ -52,7 +58,10 @@ test('consoles of other servers share the store and no history', async () => {
   const staging = await team.add('staging', { redisSeeds: [`127.0.0.1:${otherNode.port}`], profile: { id: 'of-day' } });
   const [runId, otherId] = [await finishRun(day), await finishRun(staging)];
   await night.sync();
-  assert.deepEqual((await night.engine.runbooks.history({})).map(({ id }) => id), [runId]);
+  assert.deepEqual(
+    (await night.engine.runbooks.history({})).map(({ id }) => id),
+    [runId],
+  );
   assert.deepEqual([staging.run(runId), day.run(otherId)], [undefined, undefined]);
 });
 
@@ -89,7 +98,11 @@ test('a changed, missing or newer file is named, the rest is read, and its conso
   ]) {
     await writeFile(second, content);
     const reader = await team.add(name);
-    assert.deepEqual((await reader.sync()).skipped.map(({ file }) => file), [second], name);
+    assert.deepEqual(
+      (await reader.sync()).skipped.map(({ file }) => file),
+      [second],
+      name,
+    );
     assert.equal(reader.run(runId).status, 'done');
     assert.deepEqual(await faultsOf(reader), [kind], name);
     await reader.close();
@@ -109,7 +122,10 @@ test('a store that cannot be written holds up no run, and gets everything later'
   await rename(team.history, `${team.history}.away`);
   await writeFile(team.history, '');
   const runId = await finishRun(day);
-  assert.deepEqual((await day.sync()).behind.map(({ storeId }) => storeId), ['shared']);
+  assert.deepEqual(
+    (await day.sync()).behind.map(({ storeId }) => storeId),
+    ['shared'],
+  );
   await rm(team.history);
   await rename(`${team.history}.away`, team.history);
   assert.deepEqual((await day.sync()).behind, []);

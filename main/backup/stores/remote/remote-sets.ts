@@ -263,22 +263,27 @@ export function createRemoteSetStore(
   };
 }
 
-function objectsOf(remote: RemoteStore): ObjectStore {
+function objectsOf(remote: RemoteStore, end?: AbortSignal): ObjectStore {
   return {
     location: remote.location,
     isRemote: true,
-    get: async (name, maxBytes) => remote.get(requireSafeObjectName(name), maxBytes),
+    get: async (name, maxBytes) => remote.get(requireSafeObjectName(name), maxBytes, end),
     put: async (name, content, options = { isLocked: false }) =>
-      remote.put(requireSafeObjectName(name), content, options),
+      remote.put(requireSafeObjectName(name), content, { ...options, ...(end && { signal: end }) }),
     stat: async (name) => remote.stat(requireSafeObjectName(name)),
     folders: async (name) => remote.folders(name === undefined ? '' : `${requireSafeObjectName(name)}/`),
     async files(name) {
-      const paths = [...(await remote.list(`${requireSafeObjectName(name)}/`)).keys()];
+      const paths = [...(await remote.list(`${requireSafeObjectName(name)}/`, end)).keys()];
       return paths.map((path) => path.slice(name.length + 1)).filter((path) => /^[^/]+$/.test(path));
     },
     async remove(names) {
-      if (names.length > 0) await remote.remove(names.map((name) => ({ path: requireSafeObjectName(name) })));
+      if (names.length > 0)
+        await remote.remove(
+          names.map((name) => ({ path: requireSafeObjectName(name) })),
+          end,
+        );
     },
     folder: (name, signal) => remoteBackupFiles(remote, requireSafeObjectName(name), { signal }),
+    endedBy: (signal) => objectsOf(remote, signal),
   };
 }
