@@ -21,7 +21,7 @@ import {
 import { awaitMajority } from '../../mongo/in-place/restored-record.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
 import { readCollectionTotals } from '../../../servers/mongo/collections/collection-totals.ts';
-import { mapConcurrently } from '../../../kit/at-once.ts';
+import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
 import { type ActStep, type CheckStep, type Step, defineJob } from '../job.ts';
 import type { JobContext } from '../../context.ts';
@@ -82,7 +82,7 @@ export const cutBackJob = defineJob({
 
 function changesOf(context: JobContext, { id, placements }: CutBackPlanData): Promise<readonly PlannedChange[]> {
   return withPrimaryClient((_context, client) =>
-    mapConcurrently(placements, READ_AT_ONCE, async (each) => {
+    mapSideBySide(client, placements, READ_AT_ONCE, async (each) => {
       const { database, name, was, restored } = each;
       const old =
         was?.type === 'collection' ? { database, name: preRestoreCollectionName(id, { database, name }) } : null;

@@ -16,7 +16,6 @@ import { clearRestoredRecord } from '../../mongo/in-place/restored-record.ts';
 import { readCollectionsOfDatabases } from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
 import { readCollectionTotals } from '../../../servers/mongo/collections/collection-totals.ts';
-import { mapConcurrently } from '../../../kit/at-once.ts';
 import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
 import { parseRestoreCollectionName } from '../../../servers/mongo/own-names.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
@@ -91,11 +90,11 @@ function nothingToRelease({ id, kept }: RestoreOnServer, what: (typeof LEFTOVER_
 function changesOf(context: JobContext, data: ReleaseData): Promise<readonly PlannedChange[]> {
   const after = text('change.after');
   return withPrimaryClient(async (_context, client) => [
-    ...(await mapConcurrently(data.collections, READ_AT_ONCE, async (place) => {
+    ...(await mapSideBySide(client, data.collections, READ_AT_ONCE, async (place) => {
       const now = text('change.now', { ...(await readCollectionTotals(client, place)) });
       return { where: namespaceOf(place), now, after };
     })),
-    ...(await mapConcurrently(data.databases, READ_AT_ONCE, async (where) => {
+    ...(await mapSideBySide(client, data.databases, READ_AT_ONCE, async (where) => {
       const { collections, objects, dataSize } = await client.db(where).command({ dbStats: 1 });
       const figures = { collections: Number(collections), documents: Number(objects), sizeBytes: Number(dataSize) };
       return { where, now: text('change.database', figures), after };
