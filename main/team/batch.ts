@@ -8,6 +8,7 @@ import { parsedOr } from '../../shared/errors/discard.ts';
 import { decryptText, encryptText, WrappedKey } from '../backup/history.ts';
 import { hasNewerFormatVersion } from '../kit/files/stored-version.ts';
 import { Place } from './place.ts';
+import type { RunBeat } from './team-history.ts';
 
 const VERSION = 1;
 const MAX_CONTENT_BYTES = 256 * 1024 * 1024;
@@ -31,7 +32,9 @@ const Name = z.string().max(200);
 const Content = z.object({
   operator: Name,
   machine: Name,
-  beats: z.array(z.object({ runId: Name, progress: z.record(z.string(), z.any()) })),
+  beats: z.array(
+    z.object({ runId: Name, progress: z.record(z.string(), z.looseObject({ done: z.number(), unit: z.string() })) }),
+  ),
   /** `start`: the index of the first line in its log. */
   pieces: z.array(z.object({ kind: Name, name: Name, start: z.int().min(0), lines: z.array(z.string()) })),
 });
@@ -72,7 +75,7 @@ export function sealBatch(
   { consoleId, publicKey, privateKey }: SigningKey,
   dataKey: DataKey | null,
   header: Pick<Batch, 'number' | 'previous' | 'writtenMs' | 'place' | 'seen'>,
-  content: BatchContent,
+  content: Omit<BatchContent, 'beats'> & { readonly beats: readonly RunBeat[] },
 ): Pick<Batch, 'line' | 'hash'> {
   const packed = gzipSync(JSON.stringify(content)).toString('base64');
   const signed = JSON.stringify({

@@ -8,6 +8,7 @@ import type { Lifetime } from '../../shared/lifetime.ts';
 import type { BackupStoreConfig } from '../../shared/model/profile.ts';
 import { TEAM_TABLES, type TeamState } from '../../shared/model/team.ts';
 import type { Fleet } from '../fleet/fleet.ts';
+import { BACKUP_SECRET_NAMES } from '../fleet/profiles/profile-secrets.ts';
 import { appError } from '../kit/app-error.ts';
 import type { AuditLog } from '../kit/audit/audit-log.ts';
 import type { Host } from '../kit/host.ts';
@@ -68,6 +69,10 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
   }
   const isShared = (profileId: string): boolean => storesOf(profileId).length > 0;
 
+  const canSignIn = (profileId: string): boolean =>
+    fleet.sessionOf(profileId) !== undefined ||
+    fleet.profiles.get().state.profiles[profileId]!.missingSecrets.every((name) => BACKUP_SECRET_NAMES.includes(name));
+
   function tell(kind: LogKind, names: readonly string[]): void {
     for (const listener of listeners) listener(kind, names);
   }
@@ -103,6 +108,7 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
           closed: closed.signal,
           report: (error) => closed.signal.aborted || report(error),
           stores: () => storesOf(profileId),
+          canSignIn: () => canSignIn(profileId),
           runs: () => runs,
           onExchanged: () => show(sync),
         });

@@ -16,7 +16,7 @@ import { HistoryStore } from './history-store.ts';
 import type { LocalCopy } from './local-copy.ts';
 import { OwnChain } from './own-chain.ts';
 import { findGrownLogs } from './own-logs.ts';
-import { isSameDeployment, type Place } from './place.ts';
+import { hasOtherData, isSameDeployment, type Place } from './place.ts';
 import { Receiver } from './receiver.ts';
 import { followedConsoles } from './shared-logs.ts';
 import type { RunBeat } from './team-history.ts';
@@ -31,6 +31,8 @@ export interface ExchangeOptions {
   /** Ends the requests to a bucket, whose client would otherwise keep the process alive for minutes. */
   readonly closed: AbortSignal;
   operator(): string;
+  /** False while a password is missing. A sign-in without it would count as a failed one on the servers. */
+  canSignIn(): boolean;
   beats(): readonly RunBeat[];
   /** A store has been read or written, or has failed. */
   onExchanged(): void;
@@ -43,6 +45,7 @@ const BEAT_EVERY_MS = 10_000;
 /** Servers get new ids when they restart. */
 const PLACE_LASTS_MS = 3_600_000;
 const PLACE_IS_FRESH_MS = 5000;
+const ASK_AGAIN_MS = 30_000;
 
 interface Lane {
   readonly store: HistoryStore;
@@ -59,7 +62,8 @@ export class Exchange {
   #grownRuns: Set<string> | undefined;
   #beatMs = 0;
   #sealFailure: ErrorData | undefined;
-  #isSettled = false;
+  #askedMs = 0;
+  #needsPasswords = false;
 
   constructor(options: ExchangeOptions) {
     const { copy, profile, backups, clock, operator } = options;
@@ -133,6 +137,7 @@ export class Exchange {
     return {
       profileId: profile.id,
       ownId: this.ownId,
+      needsPasswords: this.#needsPasswords,
       consoles: followedConsoles(copy, profile.id),
       behind: this.stores.flatMap(({ id: storeId, failures }) => {
         const error = failures.get('read') ?? failures.get('write') ?? this.#sealFailure;
@@ -142,26 +147,34 @@ export class Exchange {
     };
   }
 
-  /** A console that seems to be of another deployment may only have met the servers after their restart. */
+  /** A console that seems to be of another deployment may only have met the servers after their restart, or after they were rebuilt. */
   async isOurs(place: Place): Promise<boolean> {
-    const isSame = (): boolean => isSameDeployment(this.#chain.identity()!.place, place);
-    await this.#settle(PLACE_LASTS_MS);
-    if (!isSame()) await this.#settle(PLACE_IS_FRESH_MS);
-    return isSame();
+    const own = (): Place => this.#chain.identity()!.place;
+    await this.#settle();
+    const mayMatch = place.addresses === own().addresses || !hasOtherData(own(), place);
+    if (mayMatch && !isSameDeployment(own(), place) && this.#placeAgeMs() > PLACE_IS_FRESH_MS) await this.#readPlace();
+    return isSameDeployment(own(), place);
   }
 
-  async #settle(lastsMs: number): Promise<void> {
-    const known = this.#chain.identity();
-    const isCurrent = known && Math.abs(this.options.clock.now() - known.placeReadMs) < lastsMs;
-    const isWhole = known?.place.addresses === this.#addresses() && Object.keys(known.place.servers).length > 0;
-    if (!isCurrent || !(isWhole || this.#isSettled)) await this.#readPlace();
+  /** Waits for the servers only while it does not know them, because they may be down. */
+  async #settle(): Promise<void> {
+    const place = this.#chain.identity()?.place;
+    const isKnown = place?.addresses === this.#addresses() && Object.keys(place.servers).length > 0;
+    if (!place || (!isKnown && this.#askedMs === 0)) await this.#readPlace();
+    else if (this.#placeAgeMs() > (isKnown ? PLACE_LASTS_MS : ASK_AGAIN_MS))
+      this.#readPlace().catch(this.options.report);
+  }
+
+  #placeAgeMs(): number {
+    return Math.abs(this.options.clock.now() - Math.max(this.#askedMs, this.#chain.identity()!.placeReadMs));
   }
 
   readonly #readPlace = inTurns(async () => {
-    const { profile, backups } = this.options;
-    const servers = await (await backups.deployment()).readServerIds();
+    const { profile, backups, clock, canSignIn } = this.options;
+    this.#needsPasswords = !canSignIn();
+    const servers = this.#needsPasswords ? {} : await (await backups.deployment()).readServerIds();
     this.#chain.settleAt({ profileId: profile.id, addresses: this.#addresses(), servers });
-    this.#isSettled = true;
+    this.#askedMs = clock.now();
   }, true);
 
   #addresses(): string {
@@ -176,7 +189,7 @@ export class Exchange {
       const logs = findGrownLogs(copy, { dataFolder, profileId: profile.id }, runIds);
       const isBeatDue = Math.abs(clock.now() - this.#beatMs) >= BEAT_EVERY_MS && beats().length > 0;
       if (logs.length === 0 && !isBeatDue && !this.#chain.hasPosted()) return;
-      await this.#settle(PLACE_LASTS_MS);
+      await this.#settle();
       await this.#chain.seal(backups.keys, logs, beats);
       [this.#beatMs, this.#sealFailure] = [clock.now(), undefined];
     } catch (error) {

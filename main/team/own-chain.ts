@@ -142,7 +142,7 @@ export class OwnChain {
       place: identity.place,
       seen: Object.fromEntries(others.map(({ id, number }) => [id, number])),
     };
-    const content = { operator: operator(), machine: machineName(), beats: [...beats], pieces };
+    const content = { operator: operator(), machine: machineName(), beats, pieces };
     const { line, hash } = sealBatch(identity, dataKey, header, content);
     this.#copy.run('INSERT INTO batches VALUES (?, ?, ?, ?)', identity.consoleId, header.number, hash, line.length);
     this.#copy.run('INSERT INTO lines VALUES (?, ?)', hash, line);

@@ -24,9 +24,11 @@ const MAX_IDS = 16;
 const matchesOf = (a: Place, b: Place) =>
   DATABASE_KINDS.flatMap((database) => matchServers(a.servers, b.servers, database) ?? []);
 
+export const hasOtherData = (a: Place, b: Place): boolean => matchesOf(a, b).includes('other-data');
+
 export function isSameDeployment(a: Place, b: Place): boolean {
   const matches = matchesOf(a, b);
-  if (matches.includes('other-data')) return false;
+  if (hasOtherData(a, b)) return false;
   if (matches.length > 0 && matches.every((match) => match === 'same-process')) return true;
   // A copy of the disks has the same data at other addresses. A Redis outside a cluster has no lasting id at all.
   const hasSameData = matches.length > 0 && !matches.includes('unknown');

@@ -59,7 +59,7 @@ async function catchUp(session: AppSession, row: ProfileRow, isOnly: boolean): P
     if (isIdle) await app.call('profiles.unlockStores', { profileId, secrets }, { signal });
     let history = await sync();
     // Only the servers tell whose history it is, and whether another console's run still holds its lease.
-    if (history && isIdle && (await needsServers(session, row, history))) {
+    if (history && isIdle && (await needsServers(session, history))) {
       const own = { ...session, options: { profile: profileId, ...(passwordFile && { passwordFile }) } };
       if (await connectProfile(own, { mayPrompt: false }).catch(unlessRefused)) history = await sync();
     }
@@ -72,12 +72,12 @@ async function catchUp(session: AppSession, row: ProfileRow, isOnly: boolean): P
   }
 }
 
-async function needsServers(session: AppSession, row: ProfileRow, { consoles, profileId }: ConnectionHistory) {
+async function needsServers(session: AppSession, { needsPasswords, profileId }: ConnectionHistory) {
   const { runs } = await awaitStreamState(session, 'runs.watch', {});
   const isBusy = Object.values(runs).some(
     (run) => run.profileId === profileId && run.console && isRunActive(run.status),
   );
-  return isBusy || (consoles.length === 0 && row.missingSecrets.length > 0);
+  return isBusy || needsPasswords;
 }
 
 function unlessRefused(error: unknown): null {

@@ -24,6 +24,8 @@ export interface ConnectionHistory {
   readonly profileId: string;
   /** Null until this console has written to the history. */
   readonly ownId: string | null;
+  /** True if the servers have to say which consoles are theirs, and their passwords are not known. */
+  readonly needsPasswords: boolean;
   /** The other consoles. */
   readonly consoles: readonly KnownConsole[];
   /** The stores that could not be read or written at the last try. */

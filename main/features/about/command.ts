@@ -29,7 +29,7 @@ export function registerAbout(program: Command): void {
       const { lab } = await awaitStreamState(session, 'lab.watch', {});
       const { runs } = await awaitStreamState(session, 'runs.watch', {});
       const underWay = Object.values(runs)
-        .filter(({ status }) => isRunActive(status))
+        .filter(({ status, console }) => isRunActive(status) && !console)
         .map(({ id: runId, runbookId, profileId, status }) => ({ runId, runbookId, profileId, status }));
       const running = { lab: lab.running ? lab.folder : null, runs: underWay };
       return { version, commit, licence, folders: paths, secrets: secretStorage, running };

@@ -87,9 +87,9 @@ export async function untilConnectionIdle(
   }
 }
 
-/** A schedule does not count as somebody who is there, or one that runs every ten minutes would keep production open for ever. */
+/** A schedule does not count as somebody who is there, or one that runs every ten minutes would keep production open for ever. Nor does a colleague. */
 export function runActivityOf(runs: readonly RunSummary[], profileId: string): RunActivity {
-  const own = runs.filter((run) => run.profileId === profileId);
+  const own = runs.filter((run) => run.profileId === profileId && !run.console);
   return {
     isRunning: own.some(({ status }) => isRunActive(status)),
     lastEndedMs: Math.max(0, ...own.map(({ endedMs, scheduleId }) => (scheduleId === null ? (endedMs ?? 0) : 0))),

@@ -159,9 +159,14 @@ test('an encrypted history shows nothing without the passphrase, and a plain one
   await redis.acl('SETUSER', 'shop', 'on', `>${password}`, '~*', '+get');
   redis.disconnect();
   const plain = await startTeam(servers, common);
-  await finishRun(await plain.add('day'), 'redis.acl-user', { user: 'shop', change: 'set', rules: '+set' });
+  await finishRun(await plain.add('day'), 'redis.acl-user', {
+    user: 'shop',
+    password: hash('sha256', 'new'),
+    change: 'set',
+    rules: '+set',
+  });
   assert.match(await plainText(plain.history), /acl-user/);
-  assert.ok(!(await plainText(plain.history)).includes(hash('sha256', password)));
+  for (const each of [password, 'new']) assert.ok(!(await plainText(plain.history)).includes(hash('sha256', each)));
 
   const sealed = await startTeam(servers, { ...common, passphrase: 'the passphrase of the team' });
   const runId = await finishRun(await sealed.add('day'));

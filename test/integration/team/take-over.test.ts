@@ -91,6 +91,17 @@ test('a guided run is followed, handed over, and finished elsewhere with its ans
   assert.deepEqual([day.run(runId).console?.operator, night.run(runId).console], ['night', undefined]);
 });
 
+test('a run that was handed over is let go when the first other console appears', async () => {
+  const team = await startTeam(servers, common);
+  const day = await team.add('day');
+  const runId = await eveningShift(day);
+  await day.engine.runbooks.handOver(runId, { to: 'night', note: '' });
+  assert.equal(day.run(runId).status, 'waiting');
+  await (await team.add('night')).sync();
+  await day.sync();
+  assert.equal((await day.engine.runbooks.settled(runId)).run.status, 'interrupted');
+});
+
 test('the rules of the console that takes over count: commands, approvals, and what the plan shows', async () => {
   const team = await startTeam(servers, common);
   const day = await team.add('day');

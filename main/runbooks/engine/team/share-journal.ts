@@ -15,13 +15,20 @@ export function shareJournal(
 ): (entry: JournalEntry) => Promise<void> {
   const { run, plan } = view.record().state;
   const hasOthers = (): boolean => team?.hasOtherConsoles(run.profileId) === true;
-  let isHandedOver = false;
+  /** Set from a hand-over on. The colleague's console may appear in the history only after it. */
+  let stopListening: (() => void) | undefined;
+
+  /** No file may answer a run, so the colleague needs the run itself. */
+  function leaveIfWaiting(): void {
+    if (['waiting', 'paused'].includes(view.record().state.run.status) && hasOthers()) leave();
+  }
+
   team?.noteGrowth(run.profileId, run.id);
   return async ({ type }) => {
     team?.noteGrowth(run.profileId, run.id);
-    isHandedOver ||= type === 'handover';
-    // No file may answer a run, so the colleague needs the run itself.
-    if (isHandedOver && ['waiting', 'paused'].includes(view.record().state.run.status) && hasOthers()) leave();
+    if (type === 'handover') stopListening ??= team?.onChange(leaveIfWaiting);
+    if (type === 'left' || type === 'end') stopListening?.();
+    else if (stopListening) leaveIfWaiting();
     if (DECISIVE.includes(type) && (plan.effect !== 'read' || type === 'end') && hasOthers())
       await team!.sendAhead(run.profileId);
   };

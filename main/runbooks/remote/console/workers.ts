@@ -78,7 +78,10 @@ export async function createWorkers(options: WorkerManagerOptions): Promise<Work
   }
 
   function remember({ profileId, on }: WorkerClientRequest, reported: RunsState): void {
-    const now = Object.values(reported.runs).map((run): WorkerRun => ({ ...run, profileId, on }));
+    // A worker also lists the runs of the team's other consoles.
+    const now = Object.values(reported.runs)
+      .filter((run) => !run.console)
+      .map((run): WorkerRun => ({ ...run, profileId, on }));
     const before = state.get().state.runs;
     if (now.some(({ id, status }) => isRunFinished(status) && before[id]?.status !== status))
       fleet.sessionOf(profileId)?.backupsChanged();

@@ -38,7 +38,8 @@ export async function requireUndoParts(context: RunbookContext, runId: string): 
   if (run.startedMs + UNDO_KEPT_MS < machineNowMs(context.clock))
     throw appError('bad_request', 'runs.undo-expired', { runId }, FIELD);
   // A second undo would bring back what clients have deleted since the first.
-  const by = lastingUndoOf(runId, await context.journals!.since(UNDO_RUNBOOK, run.startedMs));
+  // The clock of the console that undid it may be behind.
+  const by = lastingUndoOf(runId, await context.journals!.since(UNDO_RUNBOOK, run.startedMs - UNDO_KEPT_MS));
   if (by) throw appError('conflict', 'runs.undone-already', { runId, by: by.run.id }, { ...FIELD, retryable: false });
   return parts;
 }
