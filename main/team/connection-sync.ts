@@ -5,7 +5,7 @@ import { discardAs } from '../../shared/errors/discard.ts';
 import type { BackupStoreConfig } from '../../shared/model/profile.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { withTimeout } from '../kit/within-time.ts';
-import { Exchange, type ExchangeOptions } from './exchange.ts';
+import { Exchange, LONG_PATIENCE_MS, type ExchangeOptions } from './exchange.ts';
 import type { HistoryStore } from './history-store.ts';
 import type { RunWatcher } from './team-history.ts';
 
@@ -71,13 +71,16 @@ export class ConnectionSync {
       this.#dueMs.set(store, Math.abs(nowMs - lastMs) < 2 * everyMs ? lastMs + everyMs : nowMs);
       return reads || store.failures.has('write');
     });
-    if (due.length > 0) this.sync(due).catch(report);
+    if (due.length > 0) this.sync({ stores: due }).catch(report);
   }
 
-  async sync(stores?: readonly HistoryStore[]): Promise<void> {
+  async sync({
+    stores,
+    isPatient = false,
+  }: { readonly stores?: readonly HistoryStore[]; readonly isPatient?: boolean } = {}): Promise<void> {
     const { copy, runs, profileId, onExchanged } = this.#options;
     const exchange = await this.exchange();
-    await exchange.sync(stores);
+    await exchange.sync(stores, isPatient ? LONG_PATIENCE_MS : undefined);
     await runs()?.refresh();
     // A console that cannot read the stores knows nothing about the others.
     if (this.#isJudging || exchange.stores.every(({ failures, isListed }) => !isListed || failures.has('read'))) return;

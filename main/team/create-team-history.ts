@@ -173,11 +173,11 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
         openCopy().run('INSERT INTO posted VALUES (?, ?, ?, ?, 1)', profileId, kind, name, line);
       });
     },
-    async sync(profileId) {
+    async sync(profileId, isPatient = false) {
       if (!isShared(profileId)) return null;
       asked.add(profileId);
       const sync = await syncOf(profileId);
-      await sync.sync();
+      await sync.sync({ isPatient });
       show(sync);
       return sync.current!.view();
     },

@@ -41,6 +41,8 @@ export interface ExchangeOptions {
 
 /** A store that has not answered for this long is behind. Its request goes on. */
 const PATIENCE_MS = 4000;
+/** For whoever has asked about the history itself. */
+export const LONG_PATIENCE_MS = 60_000;
 const BEAT_EVERY_MS = 10_000;
 /** Servers get new ids when they restart. */
 const PLACE_LASTS_MS = 3_600_000;
@@ -73,9 +75,8 @@ export class Exchange {
     this.#receiver = new Receiver({ copy, profileId: profile.id, clock, keys: backups.keys, isOurs });
     this.#lanes = options.stores.map(({ id, kind }) => {
       const open = async () => {
-        const store = await backups.find(id);
-        await store.identity?.verify();
-        return store.objects.endedBy?.(options.closed) ?? store.objects;
+        const { objects, identity } = await backups.find(id);
+        return { objects: objects.endedBy?.(options.closed) ?? objects, verify: identity?.verify };
       };
       const store = new HistoryStore({ id, isRemote: kind !== 'local', open });
       const send = inTurns(() => this.#noting(store, 'write', () => this.#publish(store)));
@@ -104,10 +105,10 @@ export class Exchange {
   }
 
   /** Reads the stores, and gives each what it lacks. Resolves when each is done, has failed, or has stopped answering. */
-  async sync(stores = this.stores): Promise<void> {
+  async sync(stores = this.stores, patienceMs = PATIENCE_MS): Promise<void> {
     const lanes = this.#lanes.filter(({ store }) => stores.includes(store));
     await Promise.all(
-      lanes.map(({ store, receive, send }) => this.patiently(store, receive().then(this.#seal).then(send))),
+      lanes.map(({ store, receive, send }) => this.patiently(store, receive().then(this.#seal).then(send), patienceMs)),
     );
   }
 
@@ -120,14 +121,14 @@ export class Exchange {
   }
 
   /** Waits for `work` as long as the store keeps answering. False if it has stopped. */
-  async patiently(store: HistoryStore, work: Promise<unknown>): Promise<boolean> {
+  async patiently(store: HistoryStore, work: Promise<unknown>, patienceMs = PATIENCE_MS): Promise<boolean> {
     const { clock, onExchanged } = this.options;
     const done = work.then(() => true);
     for (let answers = -1; answers !== store.answers || !store.isAsked;) {
       answers = store.answers;
-      if (await withTimeout(done, { clock, timeoutMs: PATIENCE_MS }).catch(discardAs('wait-ended', false))) return true;
+      if (await withTimeout(done, { clock, timeoutMs: patienceMs }).catch(discardAs('wait-ended', false))) return true;
     }
-    store.failures.set('write', appError('timeout', 'team.store-silent', { limitMs: PATIENCE_MS }).toData());
+    store.failures.set('write', appError('timeout', 'team.store-silent', { limitMs: patienceMs }).toData());
     onExchanged();
     return false;
   }

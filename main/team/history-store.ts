@@ -10,8 +10,8 @@ import { discardAs } from '../../shared/errors/discard.ts';
 export interface HistoryStoreOptions {
   readonly id: string;
   readonly isRemote: boolean;
-  /** Refuses the empty folder of a disk that is not mounted. */
-  open(): Promise<ObjectStore>;
+  /** `verify` refuses the empty folder of a disk that is not mounted. */
+  open(): Promise<{ readonly objects: ObjectStore; readonly verify: (() => Promise<void>) | undefined }>;
 }
 
 export class HistoryStore {
@@ -77,10 +77,11 @@ export class HistoryStore {
   }
 
   async #ask<Answer>(request: (objects: ObjectStore) => Promise<Answer>): Promise<Answer> {
+    const { objects, verify } = await this.#open();
+    this.#place = objects.location;
     this.#requests += 1;
     try {
-      const objects = await this.#open();
-      this.#place = objects.location;
+      await verify?.();
       return await request(objects);
     } finally {
       this.answers += 1;

@@ -22,7 +22,8 @@ export interface ReceiverOptions {
 }
 
 const READS_AT_ONCE = 6;
-const BATCHES_PER_TURN = 100;
+/** A run of this process, and the other processes of this machine, wait this long for a first large reading. */
+const TURN_MS = 25;
 /** A console of another deployment is looked at again after this long, and then ever more rarely. */
 const FIRST_RECHECK_MS = 5000;
 
@@ -113,12 +114,17 @@ export class Receiver {
       this.#insert(batch, content);
       return undefined;
     };
-    for (let from = 0; from < batches.length; from += BATCHES_PER_TURN) {
-      const some = batches.slice(from, from + BATCHES_PER_TURN);
-      const errors = copy.transaction(() => some.flatMap((batch, index) => takeOne(batch, first + from + index) ?? []));
-      if (errors[0] && !this.skipped.has(path)) this.skipped.set(path, errors[0]);
-      await nextTurn();
-    }
+    for (let index = 0; index < batches.length; await nextTurn())
+      copy.transaction(() => {
+        for (
+          const untilMs = performance.now() + TURN_MS;
+          index < batches.length && performance.now() < untilMs;
+          index += 1
+        ) {
+          const error = takeOne(batches[index]!, first + index);
+          if (error && !this.skipped.has(path)) this.skipped.set(path, error);
+        }
+      });
     this.#done.add(path);
   }
 

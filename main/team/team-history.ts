@@ -45,7 +45,7 @@ export interface TeamHistory extends SharedLogs {
    * Sends what is new here and reads what is new in the stores. A store that fails or stalls is listed as `behind`. A console that stays open
    * does this by itself for its connected profiles. Null unless `isShared`.
    */
-  sync(profileId: string): Promise<ConnectionHistory | null>;
+  sync(profileId: string, isPatient?: boolean): Promise<ConnectionHistory | null>;
   /** Reads every file of every connection whose history is open, and checks all chains. */
   verify(): Promise<TeamVerdict>;
   /** Throws `not_found`. */

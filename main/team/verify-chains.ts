@@ -7,7 +7,7 @@ import { appError } from '../kit/app-error.ts';
 import { mapConcurrently } from '../kit/at-once.ts';
 import { machineName } from '../kit/platform/process-table.ts';
 import type { Batch } from './batch.ts';
-import type { Exchange } from './exchange.ts';
+import { LONG_PATIENCE_MS, type Exchange } from './exchange.ts';
 import { unreadableBatchError, type HistoryStore } from './history-store.ts';
 import { followedConsoles } from './shared-logs.ts';
 
@@ -38,7 +38,7 @@ async function readStores(exchange: Exchange): Promise<Found> {
   const found: Found = { chains: new Map(), unread: [] };
   for (const store of exchange.stores) {
     const reading = readStore(store, found).catch((error: unknown) => void found.unread.push(unreadFault(error)));
-    if (!(await exchange.patiently(store, reading)))
+    if (!(await exchange.patiently(store, reading, LONG_PATIENCE_MS)))
       found.unread.push({ kind: 'unread', error: store.failures.get('write')! });
   }
   return found;

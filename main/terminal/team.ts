@@ -21,11 +21,16 @@ const MAX_NAMED_FILES = 3;
 const BRIEF_MS = 1500;
 
 /** Covers the connection of `--profile`, or else all. It asks for no password, and a store that fails is only named. */
-export async function catchUpWithTeam(session: AppSession): Promise<readonly ConnectionHistory[]> {
+export async function catchUpWithTeam(
+  session: AppSession,
+  { isPatient = false } = {},
+): Promise<readonly ConnectionHistory[]> {
   const { profiles } = await awaitStreamState(session, 'profiles.watch', {});
   const rows = session.options.profile === undefined ? Object.values(profiles) : [await findProfile(session)];
   const shared = rows.filter(({ profile, fromLab }) => !fromLab && profile.stores.length > 0);
-  const histories = await Promise.all(shared.map((row) => catchUp(session, row, rows.length === 1)));
+  const histories = await Promise.all(
+    shared.map((row) => catchUp(session, row, { isOnly: rows.length === 1, isPatient })),
+  );
   return histories.filter((history) => history !== null);
 }
 
@@ -44,10 +49,14 @@ export async function catchUpBriefly(session: AppSession, profileId: string): Pr
 /** Resolves when `catchUpBriefly` has said whether the history is behind. */
 export const untilCaughtUp = ({ app }: AppSession): Promise<unknown> | undefined => catchingUp.get(app);
 
-async function catchUp(session: AppSession, row: ProfileRow, isOnly: boolean): Promise<ConnectionHistory | null> {
+async function catchUp(
+  session: AppSession,
+  row: ProfileRow,
+  { isOnly, isPatient }: { readonly isOnly: boolean; readonly isPatient: boolean },
+): Promise<ConnectionHistory | null> {
   const { app, options, printer, signal } = session;
   const profileId = row.profile.id;
-  const sync = () => app.call('team.sync', { profileId }, { signal });
+  const sync = () => app.call('team.sync', { profileId, isPatient }, { signal });
   // A password file has the passwords of one connection, and must not go to another's servers.
   const passwordFile = isOnly ? options.passwordFile : undefined;
   try {

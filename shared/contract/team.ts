@@ -4,8 +4,11 @@ import { defineRpcCall, defineRpcStream, EmptyInput, ProfileIdInput } from './de
 
 export const teamContract = {
   'team.watch': defineRpcStream<TeamState>()(EmptyInput, TEAM_TABLES),
-  /** Exchanges the history with the connection's stores now. Null for a connection that shares none. */
-  'team.sync': defineRpcCall<ConnectionHistory | null>()('read', ProfileIdInput),
+  /** Exchanges the history with the connection's stores now. Null for a connection that shares none. `isPatient` waits a minute for each answer, and not 4 s. */
+  'team.sync': defineRpcCall<ConnectionHistory | null>()(
+    'read',
+    ProfileIdInput.extend({ isPatient: z.boolean().default(false) }),
+  ),
   /** Allows or forbids taking over the runs of another console. */
   'team.trust': defineRpcCall<null>()(
     'write',

@@ -120,7 +120,10 @@ function registerOperatorCommands(runs: Command): void {
 async function handOver(session: AppSession, runId: string, to: string, note: string): Promise<void> {
   await session.app.call('runs.handOver', { runId, to, note }, { signal: session.signal });
   const { profileId } = await requireRunSummary(session, runId);
-  const [history] = await catchUpWithTeam({ ...session, options: { ...session.options, profile: profileId } });
+  const [history] = await catchUpWithTeam(
+    { ...session, options: { ...session.options, profile: profileId } },
+    { isPatient: true },
+  );
   const isShared = history !== undefined && history.behind.length === 0;
   session.printer.result({ runId, isShared }, () => [t(isShared ? 'handedOver' : 'handedOverHere', { operator: to })]);
 }

@@ -30,7 +30,7 @@ export function registerTeam(program: Command): void {
         },
       ],
     },
-    read: async (session) => ({ connections: await catchUpWithTeam(session) }),
+    read: async (session) => ({ connections: await catchUpWithTeam(session, { isPatient: true }) }),
     lines: ({ connections }) =>
       connections.length === 0
         ? [t('noStore')]

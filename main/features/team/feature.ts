@@ -8,7 +8,7 @@ export const feature: Feature<typeof teamContract, Services<'team' | 'audit' | '
   contract: teamContract,
   start: ({ team, audit, operator }) => ({
     'team.watch': () => ({ live: team.state }),
-    'team.sync': ({ profileId }) => team.sync(profileId),
+    'team.sync': ({ profileId, isPatient }) => team.sync(profileId, isPatient),
     async 'team.trust'({ consoleId, isTrusted }) {
       const { profileId = '' } =
         Object.values(team.state.get().state.connections).find(({ consoles }) =>

@@ -71,9 +71,9 @@ test('a bucket that hangs holds up neither a run nor its process, and gets the r
   gateway.rule = ({ url }) => url.includes('history');
   const { code, stderr } = await first.run('mongo.create-collection', 'namespace=shop.later');
   assert.equal(code, 0, stderr);
-  assert.equal((await first.json('team')).connections[0].behind.length, 1);
+  assert.deepEqual(await second.json('runs'), []);
   gateway.rule = () => false;
-  await first.marsad('runs');
+  await first.marsad('team');
   assert.equal((await second.json('runs'))[0].status, 'done');
 });
 

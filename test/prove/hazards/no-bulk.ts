@@ -75,7 +75,7 @@ export const WITHOUT_ROW: Readonly<Record<string, string>> = {
   ),
   ...those(
     'it works on Marsad’s own files',
-    'alerts incident manual saved-queries audit backup-key connections about paths completion',
+    'alerts incident manual saved-queries audit team backup-key connections about paths completion',
   ),
   ...those('it works on a lab', 'demo lab course school class-lab shop load exam certificate class'),
 };

@@ -9,7 +9,7 @@ import type { SharedLog } from '../../../team/team-history.ts';
 import { JOURNAL_VERSION, type JournalEntry, type WrittenJournal } from '../records/journal.ts';
 
 const Words = z.string();
-const Value = z.union([Words, z.number(), z.object({ en: Words, ar: Words })]).nullable();
+const Value = z.union([Words, z.number(), z.object({ en: Words, ar: Words })]);
 const Text = z.object({ key: Words, values: z.record(Words, Value).optional() });
 const Id = Words.nullable();
 const Failure = z.object({ code: Words, message: Words, text: Text.optional(), hintText: Text.optional() }).nullable();
