@@ -24,7 +24,7 @@ const Filter = z.strictObject({
 });
 
 export const auditContract = {
-  /** Says whether the log is whole, and gives the newest entries. `isLocal` leaves out the other consoles, and reads nothing of theirs. */
+  /** Says whether the log is whole, and gives the newest entries. `isLocal` gives only this machine's last entry, and reads nothing of other consoles. */
   'audit.watch': defineRpcStream<AuditState>()(z.strictObject({ isLocal: z.boolean().default(false) }), AUDIT_TABLES),
   /** The entries of all consoles, newest first, page by page. */
   'audit.search': defineRpcCall<AuditPage>()(

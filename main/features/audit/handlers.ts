@@ -7,7 +7,7 @@ import type { ShownAuditText } from '../../kit/audit/search.ts';
 import { machineName } from '../../kit/platform/process-table.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Services } from '../feature.ts';
-import { createTeamAudit } from './team-audit.ts';
+import type { TeamAudit } from './team-audit.ts';
 
 export type AuditServices = Services<
   'clock' | 'lifetime' | 'report' | 'operator' | 'audit' | 'library' | 'fleet' | 'team'
@@ -16,9 +16,11 @@ export type AuditServices = Services<
 export function auditHandlers(engine: AuditServices): Handlers<typeof auditContract> {
   const { audit, clock, fleet, library, lifetime, operator, report, team } = engine;
   const watch = watchAudit(audit, clock, lifetime, report);
-  const everybody = createTeamAudit(engine, watch.state);
+  let loaded: Promise<TeamAudit> | undefined;
+  const everybody = (): Promise<TeamAudit> =>
+    (loaded ??= import('./team-audit.ts').then(({ createTeamAudit }) => createTeamAudit(engine, watch.state)));
   async function verify(profileIds?: readonly string[]): Promise<AuditVerdict> {
-    return { ...(await watch.verify()), machine: machineName(), team: await everybody.verify(profileIds) };
+    return { ...(await watch.verify()), machine: machineName(), team: await (await everybody()).verify(profileIds) };
   }
   /** Only a search for words needs the texts of all runbooks. */
   async function shownFor(text: string): Promise<ShownAuditText | undefined> {
@@ -28,7 +30,7 @@ export function auditHandlers(engine: AuditServices): Handlers<typeof auditContr
     return shownAuditText(library.infos(), profiles);
   }
   return {
-    'audit.watch': async ({ isLocal }) => ({ live: isLocal ? watch.state : await everybody.watch() }),
+    'audit.watch': async ({ isLocal }) => ({ live: isLocal ? watch.state : await (await everybody()).watch() }),
     'audit.search': async ({ limit, cursor, withEnds, ...filter }, { signal }) =>
       audit.search(filter, { limit, cursor, withEnds, team, shown: await shownFor(filter.text) }, signal),
     'audit.verify': ({ profileIds }) => verify(profileIds),

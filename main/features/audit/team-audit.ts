@@ -12,7 +12,6 @@ import { AppError } from '../../../shared/errors.ts';
 import type { ChainFault, TeamVerdict } from '../../../shared/model/team.ts';
 import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { appError } from '../../kit/app-error.ts';
-import { NEWEST_AUDIT_ENTRIES } from '../../kit/audit/audit-watch.ts';
 import { findSharedChainFault, type SharedAuditChain } from '../../kit/audit/shared-chains.ts';
 import { activateWhileSubscribed, createLiveState, type Live } from '../../kit/live.ts';
 import type { Services } from '../feature.ts';
@@ -23,6 +22,8 @@ export interface TeamAudit {
   /** Null where no connection shares its history. */
   verify(profileIds?: readonly string[]): Promise<AuditTeamVerdict | null>;
 }
+
+const NEWEST = 100;
 
 export function createTeamAudit(
   { audit, team, clock, report }: Services<'audit' | 'team' | 'clock' | 'report'>,
@@ -38,7 +39,7 @@ export function createTeamAudit(
   }
 
   async function read(): Promise<void> {
-    const { entries } = await audit.search({}, { limit: NEWEST_AUDIT_ENTRIES, cursor: null, team });
+    const { entries } = await audit.search({}, { limit: NEWEST, cursor: null, team });
     const sharedEntries = (await audit.sharedChains(team)).reduce((sum, { lines }) => sum + lines.length, 0);
     state.update((before) => ({
       ...before,

@@ -36,8 +36,8 @@ import {
   type AuditLogTail,
   readLines,
 } from './log-file.ts';
-import { searchAuditLog, type AuditPageRequest } from './search.ts';
-import { createSharedChainReader, type SharedAuditChain, type SharedAuditLogs } from './shared-chains.ts';
+import type { AuditPageRequest } from './search.ts';
+import type { SharedAuditChain, SharedAuditLogs } from './shared-chains.ts';
 import { openAuditSeal, type AuditSeal } from './seal.ts';
 import {
   AUDIT_ACCEPT_DAMAGE_ACTION,
@@ -64,6 +64,8 @@ export interface AuditLog {
   verify(): Promise<AuditVerificationResult>;
   /** The same for the start of a process, which may use a checkpoint. */
   verifyAtStart(): Promise<AuditVerificationResult>;
+  /** The last entry. Null if there is none, or it cannot be read. */
+  newest(): AuditEntry | null;
   /** Newest first. */
   search(filter: Partial<AuditFilter>, page: AuditPageRequest, signal?: AbortSignal): Promise<AuditPage>;
   /** What other consoles have shared of their logs, without the lines that came twice. */
@@ -115,7 +117,8 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
     if (!seal.isKnown) await setOldFormatAside(folder, anchorFile);
     return { seal, anchor: createAuditAnchor(anchorFile, seal.key) };
   });
-  const sharedChains = createSharedChainReader(logFile);
+  const sharedReader = once(async () => (await import('./shared-chains.ts')).createSharedChainReader(logFile));
+  const sharedChains = async (team: SharedAuditLogs) => (await sharedReader())(team);
   const listeners = new Set<(entry: AuditEntry) => void>();
   let last: Promise<unknown> = Promise.resolve();
 
@@ -223,8 +226,18 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
     verify: () => verifyAt(() => inOrder(snapshot)),
     verifyAtStart: () => verifyAt(() => inOrder(snapshot), options.cacheFolder),
     search: async (filter, page, signal) =>
-      searchAuditLog(logFile, page.team ? await sharedChains(page.team) : [], filter, page, signal),
+      (await import('./search.ts')).searchAuditLog(
+        logFile,
+        page.team ? await sharedChains(page.team) : [],
+        filter,
+        page,
+        signal,
+      ),
     sharedChains,
+    newest() {
+      const { line } = readAuditLogTail(logFile);
+      return line && parseAuditLine(line.toString('utf8'));
+    },
     accept: ({ who, reason }) =>
       inOrder(async () => {
         knownEnd(); // what looks damaged here may be whole for the version that wrote it

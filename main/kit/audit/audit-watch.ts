@@ -1,4 +1,4 @@
-// The audit log as it is watched: checked whole once at the start, its newest entries as they come. What other consoles of this
+// The audit log as it is watched: checked whole once at the start, its newest entry as it comes. What other consoles of this
 // machine write is seen while somebody watches. Damage is told once to the log of the program, and stays on the screen.
 
 import type { Clock } from '../../../shared/clock.ts';
@@ -21,7 +21,6 @@ export interface AuditWatch {
   verify(): Promise<AuditVerificationResult>;
 }
 
-export const NEWEST_AUDIT_ENTRIES = 100;
 const LOOK_EVERY_MS = 2_000;
 const CHECK_EVERY_MS = 60_000;
 
@@ -61,11 +60,6 @@ export function watchAudit(
     }));
   }
 
-  async function readNewest(): Promise<void> {
-    const { entries } = await log.search({}, { limit: NEWEST_AUDIT_ENTRIES, cursor: null });
-    state.update((before) => ({ ...before, entries: byNumber(entries) }));
-  }
-
   const started = log
     .verifyAtStart()
     .catch((error: unknown) => {
@@ -80,7 +74,7 @@ export function watchAudit(
     log.onAppend((entry) =>
       state.update((before) => ({
         log: { ...before.log, ...afterAppend(before.log, entry, clock.now()) },
-        entries: byNumber([entry, ...Object.values(before.entries)]),
+        entries: tableOf(entry),
       })),
     ),
   );
@@ -101,8 +95,9 @@ export function watchAudit(
   async function follow(signal: AbortSignal): Promise<void> {
     for (let checkedMs = clock.now(); !signal.aborted;) {
       const { log: known, entries: before } = state.get().state;
-      await readNewest();
-      const isNews = newest(state.get().state.entries) !== newest(before);
+      const newest = log.newest();
+      state.update((shown) => ({ ...shown, entries: tableOf(newest) }));
+      const isNews = newest?.hash !== Object.values(before)[0]?.hash;
       const isDue = clock.now() - checkedMs > CHECK_EVERY_MS;
       if (!signal.aborted && known.status !== 'checking' && (isNews || isDue)) {
         await verify();
@@ -124,17 +119,8 @@ function afterAppend(
   return { entries: number, head: { chain, number, hash }, anchoredMs: nowMs };
 }
 
-function byNumber(entries: readonly AuditEntry[]): Record<string, AuditEntry> {
-  const newestFirst = [...entries].sort((a, b) => b.number - a.number).slice(0, NEWEST_AUDIT_ENTRIES);
-  return Object.fromEntries(newestFirst.map((entry) => [String(entry.number), entry]));
-}
-
-function newest(entries: AuditState['entries']): string {
-  const last = Object.values(entries).reduce<AuditEntry | null>(
-    (a, b) => (a === null || b.number > a.number ? b : a),
-    null,
-  );
-  return last?.hash ?? '';
+function tableOf(entry: AuditEntry | null): AuditState['entries'] {
+  return entry === null ? {} : { [entry.number]: entry };
 }
 
 function unreadable(nowMs: number): AuditVerificationResult {
