@@ -31,7 +31,7 @@ const AUDIT_CHAIN = /^\{"number":1,"prevHash":"([0-9a-f]{64})/;
 
 /** The journal of a run that sets ACL users holds the SHA-256 of their passwords. As in backups, they go only into an encrypted store. */
 const SETS_ACL_USERS = /redis\.acl-user|SETUSER/i;
-const PASSWORD_HASH = /(?<!"(?:hash|chain)":")[0-9a-f]{64}/g;
+const PASSWORD_HASH = /(?<!"(?:hash|prevHash|planHash|chain)":")[0-9a-f]{64}/g;
 
 /** The logs that have changed since they were sent. `runIds`: the only journals of runs to look at, because there may be thousands. */
 export function findGrownLogs(
@@ -65,7 +65,7 @@ export function takePiece(copy: LocalCopy, profileId: string, log: OwnLog, isEnc
   const row = [profileId, kind, name, bytes + whole.length, start + all.length, isOurs, hasHashes];
   copy.run('INSERT OR REPLACE INTO sent VALUES (?, ?, ?, ?, ?, ?, ?)', ...row);
   const lines = all
-    .filter((line) => isOurs && (kind !== 'audit' || fieldsOf(line)?.target === profileId))
+    .filter((line) => isOurs && (kind !== 'audit' || isSharedEntry(line, profileId, isEncrypted)))
     .map((line) => (hasHashes && !isEncrypted ? line.replace(PASSWORD_HASH, WITHHELD) : line));
   return { kind, name, start, lines };
 }
@@ -76,6 +76,10 @@ function sentOf(copy: LocalCopy, profileId: string, { kind, name }: Omit<OwnLog,
 
 type Fields = { readonly target?: string; readonly profileId?: string; readonly plan?: Fields } | null;
 const fieldsOf = (line: string): Fields => parsedOr(null, () => JSON.parse(line) as Fields);
+
+/** Releases up to 0.4.0 logged the hashes of passwords. Such an entry is left out, because any change would break its own hash. */
+const isSharedEntry = (line: string, profileId: string, isEncrypted: boolean): boolean =>
+  fieldsOf(line)?.target === profileId && (isEncrypted || !SETS_ACL_USERS.test(line) || line.search(PASSWORD_HASH) < 0);
 
 /** The journal of a run or an incident that began elsewhere does not name its connection. */
 function connectionOf(copy: LocalCopy, { kind, name }: OwnLog, firstLine: string): string | undefined {

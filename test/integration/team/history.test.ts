@@ -159,7 +159,10 @@ test('an encrypted history shows nothing without the passphrase, and a plain one
   await redis.acl('SETUSER', 'shop', 'on', `>${password}`, '~*', '+get');
   redis.disconnect();
   const plain = await startTeam(servers, common);
-  await finishRun(await plain.add('day'), 'redis.acl-user', {
+  const day = await plain.add('day');
+  const ofOldRelease = { subject: 'redis.acl-user', about: { password: hash('sha256', password) } };
+  await day.engine.audit.append({ who: 'day', action: 'run.start', target: day.profileId, ...ofOldRelease });
+  await finishRun(day, 'redis.acl-user', {
     user: 'shop',
     password: hash('sha256', 'new'),
     change: 'set',
