@@ -71,7 +71,7 @@ export class Exchange {
     const { copy, profile, backups, clock, operator } = options;
     this.options = options;
     this.#chain = new OwnChain({ copy, profileId: profile.id, clock, operator });
-    const isOurs = (place: Place): Promise<boolean> => this.isOurs(place);
+    const isOurs = (place: Place, isNews: boolean): Promise<boolean> => this.isOurs(place, isNews);
     this.#receiver = new Receiver({ copy, profileId: profile.id, clock, keys: backups.keys, isOurs });
     this.#lanes = options.stores.map(({ id, kind }) => {
       const open = async () => {
@@ -149,11 +149,12 @@ export class Exchange {
   }
 
   /** A console that seems to be of another deployment may only have met the servers after their restart, or after they were rebuilt. */
-  async isOurs(place: Place): Promise<boolean> {
+  async isOurs(place: Place, isNews = false): Promise<boolean> {
     const own = (): Place => this.#chain.identity()!.place;
     await this.#settle();
     const mayMatch = place.addresses === own().addresses || !hasOtherData(own(), place);
-    if (mayMatch && !isSameDeployment(own(), place) && this.#placeAgeMs() > PLACE_IS_FRESH_MS) await this.#readPlace();
+    if (isNews && mayMatch && !isSameDeployment(own(), place) && this.#placeAgeMs() > PLACE_IS_FRESH_MS)
+      await this.#readPlace();
     return isSameDeployment(own(), place);
   }
 
@@ -189,7 +190,7 @@ export class Exchange {
     try {
       const logs = findGrownLogs(copy, { dataFolder, profileId: profile.id }, runIds);
       const isBeatDue = Math.abs(clock.now() - this.#beatMs) >= BEAT_EVERY_MS && beats().length > 0;
-      if (logs.length === 0 && !isBeatDue && !this.#chain.hasPosted()) return;
+      if (logs.length === 0 && !isBeatDue && !this.#chain.hasNews()) return;
       await this.#settle();
       await this.#chain.seal(backups.keys, logs, beats);
       [this.#beatMs, this.#sealFailure] = [clock.now(), undefined];
@@ -212,6 +213,7 @@ export class Exchange {
     const consoleId = this.ownId;
     if (consoleId === null) return;
     if (!store.isListed) await store.list();
+    else if (store.isKnownToHave(this.#chain.files().files)) return;
     const isOwn = (file: ChainFile): boolean => file.consoleId === consoleId && !this.#chain.isForeign(file);
     const foreign = store
       .chains()
@@ -223,7 +225,9 @@ export class Exchange {
       this.noteGrowth();
       await this.#seal();
     }
-    await store.complete(this.#chain.files(), isOwn);
+    // Another process of this machine may have added to the chain meanwhile.
+    const { files, count } = this.#chain.files();
+    await store.complete(files, (file) => file.last <= count && isOwn(file));
   }
 
   async #noting(store: HistoryStore, what: 'read' | 'write', work: () => Promise<void>): Promise<void> {

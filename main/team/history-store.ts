@@ -23,6 +23,8 @@ export class HistoryStore {
   answers = 0;
   readonly #open: HistoryStoreOptions['open'];
   #names: Set<string> | undefined;
+  /** The files that it was found to have since the last listing. */
+  #completed: object | undefined;
   #place = '';
   #requests = 0;
 
@@ -52,6 +54,11 @@ export class HistoryStore {
 
   async list(): Promise<void> {
     this.#names = new Set(await this.#ask((objects) => objects.files(HISTORY_FOLDER)));
+    this.#completed = undefined;
+  }
+
+  isKnownToHave(files: ReadonlyMap<string, unknown>): boolean {
+    return this.#completed === files;
   }
 
   /** Null if the file has gone, as it does when its console packs it. */
@@ -67,6 +74,7 @@ export class HistoryStore {
       await this.#ask((objects) => objects.put(`${HISTORY_FOLDER}/${name}`, content()));
       this.#names!.add(name);
     }
+    this.#completed = wanted;
     const replaced = [...this.chains().values()].flat().filter((file) => !wanted.has(file.name) && isReplaced(file));
     if (replaced.length === 0) return;
     for (const { name } of replaced) this.#names!.delete(name);

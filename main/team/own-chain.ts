@@ -10,7 +10,7 @@ import { keyIdOfChain, newSigningKey, sealBatch, type DataKey, type LogPiece, ty
 import { chainFileName, markOf, rangesOfChain, type BatchRange, type ChainFile } from './chain-files.ts';
 import type { LocalCopy } from './local-copy.ts';
 import { takePiece, type OwnLog } from './own-logs.ts';
-import { isSameDeployment, withReading, type Place } from './place.ts';
+import { idsOf, isSameDeployment, withReading, type Place } from './place.ts';
 import type { RunBeat } from './team-history.ts';
 
 export interface OwnChainOptions {
@@ -27,6 +27,13 @@ export interface OwnIdentity extends SigningKey {
   readonly dataKey: Uint8Array | null;
 }
 
+interface ChainContents {
+  readonly consoleId: string;
+  readonly count: number;
+  /** The files that a store should have, with a function that makes each one. */
+  readonly files: ReadonlyMap<string, () => string>;
+}
+
 const BATCH_BYTES = 1024 * 1024;
 
 export class OwnChain {
@@ -34,6 +41,9 @@ export class OwnChain {
   readonly #copy: LocalCopy;
   /** The backup keys that the data key was last checked against. */
   #checked: { readonly keys: BackupKeys; readonly consoleId: string; readonly dataKey: DataKey | null } | undefined;
+  #contents: ChainContents | undefined;
+  /** The servers have ids that no batch names yet. Until one does, other consoles may take this one for a stranger. */
+  #hasNewIds = false;
 
   constructor(options: OwnChainOptions) {
     this.#options = options;
@@ -61,6 +71,7 @@ export class OwnChain {
         this.#beginAnew();
         this.#copy.run('UPDATE consoles SET isFollowed = 0 WHERE profile = ?', profileId);
       }
+      this.#hasNewIds ||= known !== undefined && idsOf(place).some((id) => !idsOf(known).includes(id));
       const now = JSON.stringify(isSame ? withReading(known, place) : place);
       this.#copy.run('UPDATE own SET place = ?, placeReadMs = ? WHERE profile = ?', now, clock.now(), profileId);
     });
@@ -81,8 +92,11 @@ export class OwnChain {
     });
   }
 
-  hasPosted(): boolean {
-    return this.#copy.get('SELECT 1 FROM posted WHERE profile = ? AND isNew', this.#options.profileId) !== undefined;
+  hasNews(): boolean {
+    return (
+      this.#hasNewIds ||
+      this.#copy.get('SELECT 1 FROM posted WHERE profile = ? AND isNew', this.#options.profileId) !== undefined
+    );
   }
 
   /** Puts what is new in `logs` into batches. `beats` makes a batch even if nothing is. Throws `denied` without the key of an encrypted store. */
@@ -95,9 +109,16 @@ export class OwnChain {
     } while (waiting.length > 0);
   }
 
-  /** The files that a store should have, with a function that makes each one. */
-  files(): ReadonlyMap<string, () => string> {
+  /** The same object until the chain grows. */
+  files(): ChainContents {
     const { consoleId } = this.identity()!;
+    const count = this.#last(consoleId)?.number ?? 0;
+    if (this.#contents?.consoleId !== consoleId || this.#contents.count !== count)
+      this.#contents = { consoleId, count, files: this.#filesOf(consoleId, count) };
+    return this.#contents;
+  }
+
+  #filesOf(consoleId: string, count: number): ChainContents['files'] {
     const IN_RANGE = 'WHERE console = ? AND number BETWEEN ? AND ?';
     const bytesIn = ({ first, last }: BatchRange): number =>
       this.#copy.get<{ sum: number }>(`SELECT sum(bytes) AS sum FROM batches ${IN_RANGE}`, consoleId, first, last)!.sum;
@@ -112,7 +133,7 @@ export class OwnChain {
         .map(({ line }) => `${line}\n`)
         .join('');
     return new Map(
-      rangesOfChain(this.#last(consoleId)?.number ?? 0, bytesIn).map((range) => [
+      rangesOfChain(count, bytesIn).map((range) => [
         chainFileName(consoleId, range, this.#hashOf(consoleId, range.last)!),
         () => textOf(range),
       ]),
@@ -128,7 +149,8 @@ export class OwnChain {
       else if (piece.lines.length > 0) pieces.push(piece);
       bytes += piece?.lines.reduce((sum, line) => sum + line.length, 0) ?? 0;
     }
-    if (pieces.length + beats.length === 0) return;
+    if (pieces.length + beats.length === 0 && !this.#hasNewIds) return;
+    this.#hasNewIds = false;
     const identity = this.identity()!;
     const last = this.#last(identity.consoleId);
     const others = this.#copy.all<{ id: string; number: number }>(

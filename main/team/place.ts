@@ -24,6 +24,9 @@ const MAX_IDS = 16;
 const matchesOf = (a: Place, b: Place) =>
   DATABASE_KINDS.flatMap((database) => matchServers(a.servers, b.servers, database) ?? []);
 
+export const idsOf = ({ servers }: Place): readonly string[] =>
+  DATABASE_KINDS.flatMap((database) => [...(servers[database]?.processes ?? []), ...(servers[database]?.data ?? [])]);
+
 export const hasOtherData = (a: Place, b: Place): boolean => matchesOf(a, b).includes('other-data');
 
 export function isSameDeployment(a: Place, b: Place): boolean {

@@ -18,7 +18,16 @@ export interface ReceiverOptions {
   readonly profileId: string;
   readonly clock: Clock;
   readonly keys: BackupKeys;
-  isOurs(place: Place): Promise<boolean>;
+  /** `isNews`: it is worth asking the servers for their ids again. */
+  isOurs(place: Place, isNews: boolean): Promise<boolean>;
+}
+
+/** A console that was of another deployment when `file` was its newest. */
+interface Stranger {
+  readonly sinceMs: number;
+  readonly atMs: number;
+  readonly file: string;
+  readonly place: Place | undefined;
 }
 
 const READS_AT_ONCE = 6;
@@ -33,7 +42,7 @@ export class Receiver {
   readonly #options: ReceiverOptions;
   /** The paths of the files that hold nothing new. */
   readonly #done = new Set<string>();
-  readonly #strangers = new Map<string, { readonly sinceMs: number; readonly atMs: number; readonly file: string }>();
+  readonly #strangers = new Map<string, Stranger>();
 
   constructor(options: ReceiverOptions) {
     this.#options = options;
@@ -76,17 +85,18 @@ export class Receiver {
     if (known) return known.profile === profileId;
     const [nowMs, newest, before] = [clock.now(), chain.at(-1)!.name, this.#strangers.get(consoleId)];
     const restMs = before ? Math.max(FIRST_RECHECK_MS, before.atMs - before.sinceMs) : 0;
-    if (before && (before.file === newest || Math.abs(nowMs - before.atMs) < restMs)) return false;
+    if (before && (before.file === newest || Math.abs(nowMs - before.atMs) < restMs))
+      return before.place !== undefined && isOurs(before.place, false); // this console may know its servers better by now
+    let place: Place | undefined;
     for (const file of chain.toReversed()) {
       const batches = await this.#read(store, file);
       if (batches === null) return false;
-      const batch = batches.findLast((each) => typeof each === 'object');
-      if (batch === undefined) await this.#take(store.pathOf(file), file, batches);
-      else if (await isOurs(batch.place)) return true;
-      else break;
+      place = batches.findLast((each) => typeof each === 'object')?.place;
+      if (place) break;
+      await this.#take(store.pathOf(file), file, batches);
     }
-    this.#strangers.set(consoleId, { sinceMs: before?.sinceMs ?? nowMs, atMs: nowMs, file: newest });
-    return false;
+    this.#strangers.set(consoleId, { sinceMs: before?.sinceMs ?? nowMs, atMs: nowMs, file: newest, place });
+    return place !== undefined && isOurs(place, true);
   }
 
   /** A link, an oversized file, or one of a user whose files this one may not read, must not hide the others. */

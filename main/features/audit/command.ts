@@ -76,7 +76,8 @@ export function registerAudit(program: Command): void {
         if (session.options.profile !== undefined) await findProfile(session); // a mistyped name must not pass for an intact team
         const verdict = await verify(session, await catchUp(session));
         session.printer.result(verdict, () => allVerdictLines(verdict));
-        return verdict.ok && (verdict.team?.status ?? 'intact') === 'intact' ? EXIT.done : EXIT.failed;
+        if (!verdict.ok || verdict.team?.status === 'broken') return EXIT.failed;
+        return verdict.team?.status === 'unread' ? EXIT.incomplete : EXIT.done;
       }),
     );
   addWorkerLocationOptions(audit.command('accept'))

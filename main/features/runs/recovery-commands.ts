@@ -30,7 +30,13 @@ import {
 import { formatRunSummary, runView, type RunResult } from './run-view.ts';
 import type { AppSession, CommonCliOptions } from '../../terminal/session.ts';
 import { formatSection } from '../../terminal/table.ts';
-import { addLeaseTakeOverOption, parseLeaseTakeOver, planAndRun, type LeaseTakeOverOption } from './run-command.ts';
+import {
+  addApprovalOptions,
+  addLeaseTakeOverOption,
+  parseLeaseTakeOver,
+  planAndRun,
+  type LeaseTakeOverOption,
+} from './run-command.ts';
 import { runbookTranslator, terminalWords } from '../../terminal/words.ts';
 import { addWorkerLocationOptions } from '../workers/where.ts';
 import { canUndoRun, UNDO_RUNBOOK } from '../../../shared/model/runs/shown-run.ts';
@@ -65,6 +71,7 @@ export function registerRecovery(runs: Command): void {
     );
   for (const way of ['resume', 'undo', 'stop'] as const) {
     const command = withRecoveryOptions(runs.command(`${way} <run>`), way === 'undo');
+    if (way === 'undo') addApprovalOptions(command);
     (way === 'stop' ? command : addJsonLinesOption(addLeaseTakeOverOption(command)))
       .description(t(`help.runs.${way}`))
       .action((runId: string, options: RecoveryFlags) =>

@@ -49,15 +49,14 @@ interface RunOptions extends JsonLinesOption, LeaseTakeOverOption, WorkerLocatio
 }
 
 export function registerRun(program: Command): void {
-  addJsonLinesOption(addLeaseTakeOverOption(addWorkerLocationOptions(program.command('run <runbook> [parameters...]'))))
+  const run = addWorkerLocationOptions(program.command('run <runbook> [parameters...]'));
+  addApprovalOptions(addJsonLinesOption(addLeaseTakeOverOption(run)))
     .description(t('help.run'))
     .option('--confirm <target>', t('help.run.confirm'))
     .option('--reason <text>', t('help.run.reason'), '')
     .option('--plan-hash <hash>', t('help.run.plan-hash'))
     .option('--yes', t('help.run.yes'))
     .option('--dry-run', t('help.run.dry-run'))
-    .option('--approval <file>', t('help.run.approval'))
-    .addOption(new Option('--wait-for-approval <duration>', t('help.run.wait-for-approval')).conflicts('approval'))
     .option('--from <step>', t('help.run.from'))
     .option('--detach', t('help.run.detach'))
     .addHelpText('after', `\n${t('help.run.more')}\n${resultJson()}`)
@@ -66,6 +65,12 @@ export function registerRun(program: Command): void {
         planAndRun(session, runbookId, parameters, options),
       ),
     );
+}
+
+export function addApprovalOptions(command: Command): Command {
+  return command
+    .option('--approval <file>', t('help.run.approval'))
+    .addOption(new Option('--wait-for-approval <duration>', t('help.run.wait-for-approval')).conflicts('approval'));
 }
 
 export async function planAndRun(

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { Redis } from 'ioredis';
+import { freePorts } from '../../../main/lab/servers/free-ports.ts';
 import { clockAhead } from '../../fixtures/clocks/clock-ahead.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { startTeam } from '../../fixtures/team.ts';
@@ -63,6 +64,23 @@ test('consoles of other servers share the store and no history', async () => {
     [runId],
   );
   assert.deepEqual([staging.run(runId), day.run(otherId)], [undefined, undefined]);
+});
+
+test('consoles find each other once servers that were down have answered', async () => {
+  const [port] = await freePorts(1);
+  const clock = clockAhead();
+  const team = await startTeam(servers, { files, redisSeeds: [`127.0.0.1:${port}`], clock });
+  const [day, night] = [await team.add('day'), await team.add('night')];
+  await day.sync();
+  assert.deepEqual((await night.sync()).consoles, []);
+  await servers.redisNode({ port });
+  await waitFor(
+    async () => {
+      clock.skip(31_000);
+      return (await day.sync()).consoles.length + (await night.sync()).consoles.length === 2;
+    },
+    { intervalMs: 500 },
+  );
 });
 
 test('a long chain is packed into few files, and a new console reads all of it in order', async () => {

@@ -103,7 +103,7 @@ test('the audit log and its export have all consoles, and its check names what i
   const newer = join(history, `${'f'.repeat(20)}.00000001-00000001.00000000.jsonl`);
   await writeFile(newer, '{"version":99}\n');
   const unread = await auditor.marsad('audit', 'verify', '--json');
-  assertExit(unread, 4);
+  assertExit(unread, 7);
   assert.equal(JSON.parse(unread.stdout).team.status, 'unread');
   await rm(newer);
 

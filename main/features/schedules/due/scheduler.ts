@@ -76,7 +76,8 @@ export function createScheduler(options: SchedulerOptions): Scheduler {
     claims,
     clock,
     isOutageOver: options.isOutageOver,
-    runs: () => Object.values(runbooks.runs.get().state.runs),
+    // Another console's schedule may have the same id.
+    runs: () => Object.values(runbooks.runs.get().state.runs).filter((run) => !run.console),
   };
 
   lifetime.add(
