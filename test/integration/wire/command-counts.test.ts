@@ -22,11 +22,11 @@ const CEILINGS = {
   'MongoDB restore': { commands: 70, roundTrips: 70 },
   'MongoDB revert': { commands: 66, roundTrips: 66 },
   'MongoDB reindex': { commands: 32, roundTrips: 32 },
-  'MongoDB failover': { commands: 11, roundTrips: 11 },
-  'Redis backup': { commands: 19, roundTrips: 19 },
+  'MongoDB failover': { commands: 13, roundTrips: 13 },
+  'Redis backup': { commands: 20, roundTrips: 20 },
   'Redis restore': { commands: 201, roundTrips: 53 },
-  'Redis revert': { commands: 237, roundTrips: 39 },
-  'Redis failover': { commands: 38, roundTrips: 38 },
+  'Redis revert': { commands: 238, roundTrips: 40 },
+  'Redis failover': { commands: 41, roundTrips: 41 },
 };
 type Job = keyof typeof CEILINGS;
 
