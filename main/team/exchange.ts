@@ -192,6 +192,9 @@ export class Exchange {
       const isBeatDue = Math.abs(clock.now() - this.#beatMs) >= BEAT_EVERY_MS && beats().length > 0;
       if (logs.length === 0 && !isBeatDue && !this.#chain.hasNews()) return;
       await this.#settle();
+      // A restore may go to servers that were rebuilt a moment ago, and belongs in their history.
+      const hasNewRun = logs.some(({ kind, isNew }) => kind === 'run' && isNew);
+      if (hasNewRun && this.#placeAgeMs() > ASK_AGAIN_MS) await this.#readPlace();
       await this.#chain.seal(backups.keys, logs, beats);
       [this.#beatMs, this.#sealFailure] = [clock.now(), undefined];
     } catch (error) {

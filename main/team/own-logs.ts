@@ -15,6 +15,8 @@ export interface OwnLog {
   readonly name: string;
   readonly path: string;
   readonly sizeBytes: number;
+  /** Nothing of it has been sent. */
+  readonly isNew: boolean;
 }
 
 interface Sent {
@@ -46,7 +48,8 @@ export function findGrownLogs(
   const audit = chain === undefined ? [] : [{ kind: 'audit' as const, name: chain, path: auditPath }];
   return [...audit, ...journals('incident'), ...journals('run', runIds)].flatMap((log) => {
     const sizeBytes = orElse(0, () => statSync(log.path, { throwIfNoEntry: false })?.size ?? 0);
-    return sizeBytes === 0 || sizeBytes === sentOf(copy, profileId, log)?.bytes ? [] : { ...log, sizeBytes };
+    const sent = sentOf(copy, profileId, log);
+    return sizeBytes === 0 || sizeBytes === sent?.bytes ? [] : { ...log, sizeBytes, isNew: sent === undefined };
   });
 }
 
@@ -70,7 +73,7 @@ export function takePiece(copy: LocalCopy, profileId: string, log: OwnLog, isEnc
   return { kind, name, start, lines };
 }
 
-function sentOf(copy: LocalCopy, profileId: string, { kind, name }: Omit<OwnLog, 'sizeBytes'>): Sent | undefined {
+function sentOf(copy: LocalCopy, profileId: string, { kind, name }: Pick<OwnLog, 'kind' | 'name'>): Sent | undefined {
   return copy.get('SELECT * FROM sent WHERE profile = ? AND kind = ? AND name = ?', profileId, kind, name);
 }
 

@@ -83,6 +83,29 @@ test('consoles find each other once servers that were down have answered', async
   );
 });
 
+test('a run that begins on rebuilt servers reaches their other consoles whole', async () => {
+  const [port] = await freePorts(1);
+  const start = () => servers.redisNode({ port, cluster: {} });
+  const clock = clockAhead();
+  const team = await startTeam(servers, { files, redisSeeds: [`127.0.0.1:${port}`], clock });
+  const before = await start();
+  const first = await team.add('day');
+  await first.sync();
+  await first.close();
+  await before.stop();
+  await start();
+  clock.skip(5 * 60_000);
+  const [day, night] = [await team.add('day', { folder: first.folder }), await team.add('night')];
+  const runId = await day.start('own.ask');
+  await day.until(runId, 'waiting');
+  await day.sync();
+  await day.engine.runbooks.answer(runId, { stepId: 'ask', value: 'done', note: '' });
+  await day.engine.runbooks.settled(runId);
+  await waitFor(async () => (await day.sync()) && (await night.sync()) && night.run(runId)?.status === 'done', {
+    intervalMs: 500,
+  });
+});
+
 test('a long chain is packed into few files, and a new console reads all of it in order', async () => {
   const team = await startTeam(servers, common);
   const day = await team.add('day');

@@ -24,7 +24,7 @@ const CEILINGS = {
   'MongoDB reindex': { commands: 32, roundTrips: 32 },
   'MongoDB failover': { commands: 13, roundTrips: 13 },
   'Redis backup': { commands: 20, roundTrips: 20 },
-  'Redis restore': { commands: 201, roundTrips: 53 },
+  'Redis restore': { commands: 202, roundTrips: 54 },
   'Redis revert': { commands: 238, roundTrips: 40 },
   'Redis failover': { commands: 41, roundTrips: 41 },
 };
