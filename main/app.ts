@@ -53,7 +53,7 @@ function isRunning({ runbooks }: Engine): boolean {
 }
 
 function serveEngine(
-  { fleet, library, runbooks, log, lifetime, contextOf, workers }: Engine,
+  { fleet, library, runbooks, log, lifetime, contextOf, workers, team }: Engine,
   serviceOf: RpcDispatcherOptions['serviceOf'],
 ): App {
   let ofWorkers: WorkerManager | undefined;
@@ -94,6 +94,7 @@ function serveEngine(
       return client.closed;
     },
     isOwnRun: runbooks.isOwn,
+    flushHistory: team.flush,
     followPasswordFile: fleet.followPasswordFile,
     contextOf,
     workers,

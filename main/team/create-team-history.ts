@@ -6,7 +6,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { discardAs } from '../../shared/errors/discard.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { BackupStoreConfig } from '../../shared/model/profile.ts';
-import { TEAM_TABLES, type TeamState } from '../../shared/model/team.ts';
+import { TEAM_TABLES, type ConnectionHistory, type TeamState } from '../../shared/model/team.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { BACKUP_SECRET_NAMES } from '../fleet/profiles/profile-secrets.ts';
 import { appError } from '../kit/app-error.ts';
@@ -27,6 +27,11 @@ export interface TeamHistoryOptions {
   isOfLab(profileId: string): boolean;
   operator(): string;
   report(error: unknown): void;
+}
+
+interface ChangedLog {
+  readonly kind: LogKind;
+  readonly name: string;
 }
 
 const TICK_MS = 1000;
@@ -62,31 +67,36 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
     }
   }
 
+  const rowOf = (profileId: string) => fleet.profiles.get().state.profiles[profileId];
+
   /** A relative folder lies in this machine's data folder. */
   function storesOf(profileId: string): readonly BackupStoreConfig[] {
-    const stores = isOfLab(profileId) ? [] : (fleet.profiles.get().state.profiles[profileId]?.profile.stores ?? []);
+    const stores = isOfLab(profileId) ? [] : (rowOf(profileId)?.profile.stores ?? []);
     return stores.filter((store) => store.kind !== 'local' || isAbsolute(store.folder));
   }
   const isShared = (profileId: string): boolean => storesOf(profileId).length > 0;
 
   const canSignIn = (profileId: string): boolean =>
     fleet.sessionOf(profileId) !== undefined ||
-    fleet.profiles.get().state.profiles[profileId]!.missingSecrets.every((name) => BACKUP_SECRET_NAMES.includes(name));
+    rowOf(profileId)!.missingSecrets.every((name) => BACKUP_SECRET_NAMES.includes(name));
 
-  function tell(kind: LogKind, names: readonly string[]): void {
-    for (const listener of listeners) listener(kind, names);
+  function tell(changed: readonly ChangedLog[]): void {
+    for (const [kind, logs] of Map.groupBy(changed, (log) => log.kind)) {
+      const names = logs.map(({ name }) => name);
+      for (const listener of listeners) listener(kind, names);
+    }
+  }
+
+  function tellOfConsole(consoleId: string): void {
+    tell(openCopy().all<ChangedLog>('SELECT DISTINCT kind, name FROM pieces WHERE console = ?', consoleId));
   }
 
   /** Other processes of this machine fill the copy too. */
   function announce(): void {
     const SQL = 'SELECT kind, name, max(id) AS id FROM pieces WHERE id > ? GROUP BY +kind, +name';
-    const news = read([], (opened) => opened.all<{ kind: LogKind; name: string; id: number }>(SQL, announcedId));
+    const news = read([], (opened) => opened.all<ChangedLog & { id: number }>(SQL, announcedId));
     for (const { id } of news) announcedId = Math.max(announcedId, id);
-    for (const [kind, logs] of Map.groupBy(news, (log) => log.kind))
-      tell(
-        kind,
-        logs.map(({ name }) => name),
-      );
+    tell(news);
   }
 
   function show({ current }: ConnectionSync): void {
@@ -111,6 +121,7 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
           canSignIn: () => canSignIn(profileId),
           runs: () => runs,
           onExchanged: () => show(sync),
+          onTrustChanged: tellOfConsole,
         });
         return sync;
       });
@@ -145,14 +156,27 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
     }
   }
 
+  async function flush(): Promise<readonly ConnectionHistory[]> {
+    const send = async (sync: ConnectionSync): Promise<ConnectionHistory> => {
+      const exchange = await sync.exchange();
+      await exchange.flush();
+      return exchange.view();
+    };
+    const histories = await Promise.all([...syncs.keys()].map((id) => whenShared(id, send)));
+    return histories.filter((history) => history !== undefined);
+  }
+
   const stopListening = audit.onAppend(({ target }) => {
-    if (isShared(target) && fleet.sessionOf(target)) void whenShared(target, async () => undefined);
+    // A command that only edits a new connection does not wait for servers that this console has never met.
+    const isKnown = (): boolean =>
+      read(false, (opened) => opened.get('SELECT 1 FROM own WHERE profile = ?', target) !== undefined);
+    if (isShared(target) && (fleet.sessionOf(target) || isKnown())) void whenShared(target, async () => undefined);
   });
   if (host.face !== 'command-line') void keepTicking();
   lifetime.add(async () => {
     stopListening();
     closing.abort();
-    await Promise.all([...syncs.keys()].map((id) => whenShared(id, async (sync) => (await sync.exchange()).flush())));
+    await flush();
     closed.abort(appError('cancelled', 'kit.call-cancelled'));
     copy?.close();
   });
@@ -160,8 +184,13 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
   return {
     state,
     isShared,
+    flush,
     names: (kind) => read<ReadonlyMap<string, number>>(new Map(), (opened) => logNames(opened, kind)),
-    logs: (kind, name) => read([], (opened) => readSharedLogs(opened, kind, name)),
+    logs: (kind, name) =>
+      read([], (opened) => readSharedLogs(opened, kind, name)).map((log) => ({
+        ...log,
+        profileName: rowOf(log.profileId)?.profile.name,
+      })),
     onChange(listener) {
       listeners.add(listener);
       return () => void listeners.delete(listener);
@@ -195,15 +224,7 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
     async setTrusted(consoleId, isTrusted) {
       if (openCopy().run('UPDATE consoles SET trust = ? WHERE id = ?', Number(isTrusted), consoleId) === 0)
         throw appError('not_found', 'team.no-console', { consoleId });
-      const SQL = 'SELECT DISTINCT kind, name FROM pieces WHERE console = ?';
-      for (const [kind, logs] of Map.groupBy(
-        openCopy().all<{ kind: LogKind; name: string }>(SQL, consoleId),
-        (log) => log.kind,
-      ))
-        tell(
-          kind,
-          logs.map(({ name }) => name),
-        );
+      tellOfConsole(consoleId);
       for (const sync of syncs.values()) show(await sync);
       await runs?.refresh();
     },

@@ -36,6 +36,7 @@ export interface ExchangeOptions {
   beats(): readonly RunBeat[];
   /** A store has been read or written, or has failed. */
   onExchanged(): void;
+  onTrustChanged(consoleId: string): void;
   report(error: unknown): void;
 }
 
@@ -72,7 +73,8 @@ export class Exchange {
     this.options = options;
     this.#chain = new OwnChain({ copy, profileId: profile.id, clock, operator });
     const isOurs = (place: Place, isNews: boolean): Promise<boolean> => this.isOurs(place, isNews);
-    this.#receiver = new Receiver({ copy, profileId: profile.id, clock, keys: backups.keys, isOurs });
+    const encrypts = (profile.backup?.encryption ?? 'none') !== 'none';
+    this.#receiver = new Receiver({ ...options, profileId: profile.id, keys: backups.keys, encrypts, isOurs });
     this.#lanes = options.stores.map(({ id, kind }) => {
       const open = async () => {
         const { objects, identity } = await backups.find(id);

@@ -31,7 +31,7 @@ const SCHEMA = [
   `CREATE TABLE beats (
     console TEXT, run TEXT, number INTEGER, heardMs INTEGER, writtenMs INTEGER, progress TEXT, isGone INTEGER, PRIMARY KEY (console, run))`,
   // Deriving a key from a passphrase takes a third of a second, so the key of another console is derived once.
-  `CREATE TABLE keys (wrapped TEXT PRIMARY KEY, key BLOB)`,
+  `CREATE TABLE keys (console TEXT, wrapped TEXT, key BLOB, PRIMARY KEY (console, wrapped))`,
   `PRAGMA user_version = ${VERSION}`,
 ].join(';');
 

@@ -4,8 +4,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '../../shared/clock.ts';
 import { AppError, type ErrorData } from '../../shared/errors.ts';
-import type { BackupKeys } from '../backup/history.ts';
-import { appError, errorWordingWithHint } from '../kit/app-error.ts';
+import type { BackupKeys, WrappedKey } from '../backup/history.ts';
+import { appError } from '../kit/app-error.ts';
 import { mapConcurrently } from '../kit/at-once.ts';
 import { contentOf, keyIdOfChain, type Batch, type BatchContent, type ParsedBatch } from './batch.ts';
 import type { ChainFile } from './chain-files.ts';
@@ -18,6 +18,8 @@ export interface ReceiverOptions {
   readonly profileId: string;
   readonly clock: Clock;
   readonly keys: BackupKeys;
+  readonly encrypts: boolean;
+  onTrustChanged(consoleId: string): void;
   /** `isNews`: it is worth asking the servers for their ids again. */
   isOurs(place: Place, isNews: boolean): Promise<boolean>;
 }
@@ -63,7 +65,24 @@ export class Receiver {
       if (batches) await this.#take(store.pathOf(file), file, batches);
       return batches !== null;
     });
+    this.#judgeKeys();
     return found.every(Boolean);
+  }
+
+  /** Only who has the connection's present key or passphrase can wrap a data key with it. Encryption may be turned on or changed at any time. */
+  #judgeKeys(): void {
+    const { copy, profileId, keys, onTrustChanged } = this.#options;
+    const consoles = copy.all<{ id: string; knowsKey: number }>(
+      'SELECT id, knowsKey FROM consoles WHERE profile = ?',
+      profileId,
+    );
+    for (const { id, knowsKey } of consoles) {
+      const opened = copy.all<{ wrapped: string }>('SELECT wrapped FROM keys WHERE console = ?', id);
+      const knows = Number(opened.some(({ wrapped }) => keys.isCurrent(JSON.parse(wrapped) as WrappedKey)));
+      if (knows === knowsKey) continue;
+      copy.run('UPDATE consoles SET knowsKey = ? WHERE id = ?', knows, id);
+      onTrustChanged(id);
+    }
   }
 
   #hasNews(store: HistoryStore, file: ChainFile): boolean {
@@ -140,34 +159,31 @@ export class Receiver {
 
   async #keyOf({ consoleId, key: wrapped }: Batch, file: string): Promise<Uint8Array | ErrorData> {
     const { copy, keys } = this.#options;
-    // The name has the console, because a forger could copy the wrapped key of a genuine one.
-    const name = `${consoleId} ${JSON.stringify(wrapped)}`;
-    const kept = copy.get<{ key: Uint8Array }>('SELECT key FROM keys WHERE wrapped = ?', name);
+    // A forger could copy the wrapped key of a genuine console, so a key counts only for the console that it was wrapped for.
+    const row = [consoleId, JSON.stringify(wrapped)];
+    const kept = copy.get<{ key: Uint8Array }>('SELECT key FROM keys WHERE console = ? AND wrapped = ?', ...row);
     if (kept) return kept.key;
     try {
       const key = await keys.open(keyIdOfChain(consoleId), wrapped!);
-      copy.run('INSERT OR IGNORE INTO keys VALUES (?, ?)', name, key);
+      copy.run('INSERT OR IGNORE INTO keys VALUES (?, ?, ?)', ...row, key);
       return key;
     } catch (error) {
       if (!(error instanceof AppError)) throw error;
-      return appError('denied', 'team.encrypted-file', { file, reason: errorWordingWithHint(error) }).toData();
+      return appError('denied', this.#options.encrypts ? 'team.encrypted-file' : 'team.encrypted-elsewhere', {
+        file,
+      }).toData();
     }
   }
 
-  #insert(
-    { consoleId, number, hash, writtenMs, key }: Batch,
-    { operator, machine, beats, pieces }: BatchContent,
-  ): void {
-    const { copy, profileId, clock, keys } = this.#options;
-    const knowsKey = Number(key !== null && keys.isCurrent(key));
+  #insert({ consoleId, number, hash, writtenMs }: Batch, { operator, machine, beats, pieces }: BatchContent): void {
+    const { copy, profileId, clock } = this.#options;
     copy.run('INSERT INTO batches VALUES (?, ?, ?, 0)', consoleId, number, hash);
     copy.run(
-      `INSERT INTO consoles VALUES (?, ?, '', '', ?, 0, 0, ?, NULL, 1)
-       ON CONFLICT DO UPDATE SET isFollowed = 1, profile = excluded.profile, knowsKey = max(knowsKey, excluded.knowsKey)`,
+      `INSERT INTO consoles VALUES (?, ?, '', '', ?, 0, 0, 0, NULL, 1)
+       ON CONFLICT DO UPDATE SET isFollowed = 1, profile = excluded.profile`,
       consoleId,
       profileId,
       clock.now(),
-      knowsKey,
     );
     copy.run(
       'UPDATE consoles SET operator = ?, machine = ?, writtenMs = ?, number = ? WHERE id = ? AND number < ?',

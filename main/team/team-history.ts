@@ -17,6 +17,8 @@ export type LogKind = FileLogKind | PostedLogKind;
 export interface SharedLog {
   /** The connection of this console through which it came. The lines have the other console's id for it. */
   readonly profileId: string;
+  /** Absent once that connection has been removed. */
+  readonly profileName?: string | undefined;
   readonly console: TeamConsole;
   readonly name: string;
   /** JSON texts, in the order in which they were written. */
@@ -46,6 +48,8 @@ export interface TeamHistory extends SharedLogs {
    * does this by itself for its connected profiles. Null unless `isShared`.
    */
   sync(profileId: string, isPatient?: boolean): Promise<ConnectionHistory | null>;
+  /** Sends what is new here for every connection whose history is open. */
+  flush(): Promise<readonly ConnectionHistory[]>;
   /** Reads every file of every connection whose history is open, and checks all chains. */
   verify(): Promise<TeamVerdict>;
   /** Throws `not_found`. */

@@ -116,10 +116,14 @@ async function judge(exchange: Exchange, { chains, unread }: Found): Promise<Tea
     const gaps = gapsIn(chain, Math.max(seen.get(console.id) ?? 0, copied.at(-1)?.number ?? 0)).map(
       ([first, last]): ChainFault => ({
         kind: mayLack ? 'unread' : 'gap',
-        error: appError('damaged', first === last ? 'team.entry-missing' : 'team.entries-missing', {
-          first,
-          last,
-        }).toData(),
+        error: appError(
+          'damaged',
+          mayLack ? 'team.entries-unread' : first === last ? 'team.entry-missing' : 'team.entries-missing',
+          {
+            first,
+            last,
+          },
+        ).toData(),
       }),
     );
     return {

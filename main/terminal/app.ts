@@ -1,6 +1,7 @@
 // The running engine, as a command, the desktop's process and the browser's server see it. main/app.ts makes one.
 
 import type { RunbookInfo } from '../../shared/model/run.ts';
+import type { ConnectionHistory } from '../../shared/model/team.ts';
 import type { RpcClient } from '../../shared/wire/rpc-client.ts';
 import type { Wire } from '../../shared/wire/wire.ts';
 import type { RunbookContext } from '../runbooks/engine/runbook.ts';
@@ -15,6 +16,8 @@ export interface App extends RpcClient {
   serve(wire: Wire): () => void;
   /** True while this engine itself executes that run, which would end with it. */
   isOwnRun(runId: string): boolean;
+  /** Sends this process's news to the team, and resolves with the histories that it has used. */
+  flushHistory(): Promise<readonly ConnectionHistory[]>;
   readonly followPasswordFile: Fleet['followPasswordFile'];
   runbookInfo(runbookId: string): RunbookInfo | undefined;
   /** Read-only access to a connection, for a process that copies one part of another's backup. */

@@ -14,7 +14,8 @@ import { markStdoutClosed } from './terminal.ts';
 import { EXIT, exitCodeOfError, type ExitCode } from './exit-codes.ts';
 import { escapeFileForTerminal } from './printable.ts';
 import { createPrinter, type Printer } from './printer.ts';
-import { appError } from '../kit/app-error.ts';
+import type { ConnectionHistory } from '../../shared/model/team.ts';
+import { appError, errorWording } from '../kit/app-error.ts';
 import { typedLanguage, setTerminalLanguage, terminalWords } from './words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -94,11 +95,33 @@ export function runWithApp(
         return await command({ ...session, app });
       } finally {
         await warned;
+        if (face === 'command-line') await noteUnsentHistory(session, app);
         await app.dispose();
       }
     },
     face,
   );
+}
+
+async function noteUnsentHistory({ printer }: Session, app: App): Promise<void> {
+  const histories = await app.flushHistory();
+  for (const history of histories) noteWhatHistoryLacks(printer, { ...history, skipped: [] });
+}
+
+const notedOfHistory = new WeakMap<Printer, Set<string>>();
+
+/** Says each thing once, and names one file for each kind of fault. */
+export function noteWhatHistoryLacks(printer: Printer, { profileId, behind, skipped }: ConnectionHistory): void {
+  const noted = notedOfHistory.get(printer) ?? new Set();
+  notedOfHistory.set(printer, noted);
+  const note = (about: string, line: string): void => {
+    if (!noted.has(`${profileId} ${about}`)) printer.note(line);
+    noted.add(`${profileId} ${about}`);
+  };
+  for (const { storeId, error } of behind)
+    note(storeId, t('team.behind', { profileId, storeId, reason: errorWording(error) }));
+  for (const [id, files] of Map.groupBy(skipped, ({ error }) => error.id))
+    note(`${id}`, t('team.skipped', { files: files.length, reason: errorWording(files[0]!.error) }));
 }
 
 /** Neither a damaged settings file nor a damaged audit log is passed over in silence. Never rejects. */

@@ -10,14 +10,13 @@ import { systemClock } from '../kit/system-clock.ts';
 import { withTimeout } from '../kit/within-time.ts';
 import { connectProfile, findProfile } from './choose-profile.ts';
 import { profileSecretsFromEnv, readPasswordFile } from './passwords.ts';
-import { awaitStreamState, type AppSession } from './session.ts';
+import { awaitStreamState, noteWhatHistoryLacks, type AppSession } from './session.ts';
 import { terminalWords } from './words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-const MAX_NAMED_FILES = 3;
 const BRIEF_MS = 1500;
 
 /** Covers the connection of `--profile`, or else all. It asks for no password, and a store that fails is only named. */
@@ -34,20 +33,14 @@ export async function catchUpWithTeam(
   return histories.filter((history) => history !== null);
 }
 
-const catchingUp = new WeakMap<AppSession['app'], Promise<unknown>>();
-
-/** For a plan, which a slow store must not hold up. The exchange goes on beside the run. */
+/** For work that a slow store must not hold up. The exchange goes on beside it. */
 export async function catchUpBriefly(session: AppSession, profileId: string): Promise<void> {
   if (session.requireReachable) return; // a worker keeps its own history
   const done = catchUpWithTeam({ ...session, options: { ...session.options, profile: profileId } }).catch(
     discardAs('optional'),
   );
-  catchingUp.set(session.app, done);
   await withTimeout(done, { clock: systemClock, timeoutMs: BRIEF_MS }).catch(discardAs('wait-ended'));
 }
-
-/** Resolves when `catchUpBriefly` has said whether the history is behind. */
-export const untilCaughtUp = ({ app }: AppSession): Promise<unknown> | undefined => catchingUp.get(app);
 
 async function catchUp(
   session: AppSession,
@@ -72,7 +65,7 @@ async function catchUp(
       const own = { ...session, options: { profile: profileId, ...(passwordFile && { passwordFile }) } };
       if (await connectProfile(own, { mayPrompt: false }).catch(unlessRefused)) history = await sync();
     }
-    if (history) noteWhatIsLacking(session, history);
+    if (history) noteWhatHistoryLacks(printer, history);
     return history;
   } catch (error) {
     unlessRefused(error);
@@ -92,12 +85,4 @@ async function needsServers(session: AppSession, { needsPasswords, profileId }: 
 function unlessRefused(error: unknown): null {
   if (!(error instanceof AppError) || isCancelled(error)) throw error;
   return null;
-}
-
-function noteWhatIsLacking({ printer }: AppSession, { profileId, behind, skipped }: ConnectionHistory): void {
-  for (const { storeId, error } of behind)
-    printer.note(t('team.behind', { profileId, storeId, reason: errorWording(error) }));
-  for (const { error } of skipped.slice(0, MAX_NAMED_FILES))
-    printer.note(t('team.skipped', { reason: errorWording(error) }));
-  if (skipped.length > MAX_NAMED_FILES) printer.note(t('team.skippedMore', { more: skipped.length - MAX_NAMED_FILES }));
 }

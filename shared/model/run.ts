@@ -233,10 +233,14 @@ export interface RunSummary extends Pick<ConclusionDetails, 'changedNothing' | '
   readonly awaitsAnswer?: boolean;
   readonly startedMs: number;
   readonly endedMs: number | null;
-  /** Whose hands it is in now: a hand-over and a resumption change it. */
+  /** Whose hands it is in now: a hand-over, a resumption and a stop change it. */
   readonly operator: string;
   /** Who started it; not known of a run whose journal is damaged. */
   readonly startedBy?: string;
+  /** The console that started it. Absent if that is this one. */
+  readonly startedOn?: TeamConsole;
+  /** Set from a hand-over until somebody resumes the run, which is still on this person's console meanwhile. */
+  readonly handedOverBy?: string;
   readonly reason: string;
   readonly planHash: string;
   readonly error: ErrorData | null;

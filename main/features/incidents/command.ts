@@ -12,7 +12,7 @@ import {
   type IncidentSeverity,
 } from '../../../shared/model/alerting/incident.ts';
 import { personAndMachine } from '../../../shared/model/audit.ts';
-import { catchUpWithTeam } from '../../terminal/team.ts';
+import { catchUpBriefly, catchUpWithTeam } from '../../terminal/team.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { formatCliDuration } from '../../terminal/figures.ts';
 import { chooseProfile } from '../../terminal/choose-profile.ts';
@@ -135,6 +135,7 @@ async function open(session: AppSession, title: string, options: OpenOptions): P
   const { app, printer, signal } = session;
   const { profiles } = await awaitStreamState(session, 'profiles.watch', {});
   const { profile } = chooseProfile(Object.values(profiles), options.profile);
+  await catchUpBriefly(session, profile.id);
   const { severity, impact } = options;
   const people = options.people.map(personOf);
   const order = { profileId: profile.id, title, severity, impact, people };

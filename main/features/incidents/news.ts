@@ -1,6 +1,8 @@
 // Compares an incident's timeline with what the console sees now, and returns what the timeline lacks. It is pure, so any console can ask
 // at any time, also after a crash, and nothing is told twice.
 
+import { holderOfRun } from '../../../shared/model/runs/shown-run.ts';
+import type { TeamConsole } from '../../../shared/model/team.ts';
 import { z } from 'zod';
 import { auditEntryKey, type AuditEntry } from '../../../shared/model/audit.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
@@ -96,7 +98,8 @@ function runNews(record: IncidentRecord, run: RunSummary, seen: IncidentObservat
   )
     return [];
   const known = record.runs.get(run.id);
-  if (known === run.status) return [];
+  // A run that waits for the colleague is told by its hand-over.
+  if (known === run.status || (known !== undefined && run.handedOverBy !== undefined && run.awaitsAnswer)) return [];
   const isDoneBefore = run.status === 'done' && run.endedMs !== null && run.endedMs < incident.declaredMs;
   if (known === undefined && isDoneBefore && run.scheduleId !== null && !seen.changesServers(run.runbookId)) return [];
   const tell = (status: RunStatus, key: RunStatus | 'started', atMs: number): ObservedIncidentEvent =>
@@ -105,14 +108,17 @@ function runNews(record: IncidentRecord, run: RunSummary, seen: IncidentObservat
       ...(key === 'started'
         ? { detail: run.reason || null }
         : { detailText: run.error && wordingToText(errorWording(run.error)) }),
-      by: key === 'started' ? (run.startedBy ?? run.operator) : run.operator,
-      ...(run.console && { machine: run.console.machine }),
+      ...(key === 'started'
+        ? actor(run.startedBy ?? run.operator, run.startedOn)
+        : actor(holderOfRun(run), run.console)),
       runId: run.id,
     });
   const began = known === undefined ? [tell('running', 'started', run.startedMs)] : [];
   const isAsBegun = known === undefined && run.status === 'running';
   return isAsBegun ? began : [...began, tell(run.status, run.status, run.endedMs ?? seen.nowMs)];
 }
+
+const actor = (by: string, console: TeamConsole | undefined) => ({ by, ...(console && { machine: console.machine }) });
 
 /** What the audit log says of a run that was handed over. */
 const Hands = z.looseObject({ operator: z.string(), note: z.string() });
@@ -125,7 +131,7 @@ function auditNews(record: IncidentRecord, entries: readonly AuditEntry[]): Obse
     const id = auditEntryKey(entry);
     const atMs = Date.parse(at);
     const hands = action === 'run.handOver' ? Hands.safeParse(entry.after).data : undefined;
-    const isReported = hands === undefined && /^(run|incident)\./.test(action);
+    const isReported = hands === undefined && /^(run|incident|team)\./.test(action);
     const isOther = target !== profileId || isReported || result === 'started';
     // What was refused before changed nothing, and says nothing of the trouble.
     const isNoise = result !== 'done' && atMs < record.state.incident.declaredMs;

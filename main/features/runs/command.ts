@@ -7,6 +7,7 @@ import { continueRunHints } from './ask-step.ts';
 import { formatCliDateTime } from '../../terminal/figures.ts';
 import {
   operatorOfRun,
+  personOn,
   requireRunbookById,
   runStateOf,
   requireRunSummary,
@@ -31,9 +32,11 @@ import { addJsonLinesOption, printRun, withImpliedJsonFlag, type JsonLinesOption
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { readCacheAdvice } from './stale-caches.ts';
-import { shownRunStatus } from '../../../shared/model/runs/shown-run.ts';
+import { holderOfRun, shownRunStatus } from '../../../shared/model/runs/shown-run.ts';
 import { catchUpWithTeam } from '../../terminal/team.ts';
-import { findProfile } from '../../terminal/choose-profile.ts';
+import { discardAs } from '../../../shared/errors/discard.ts';
+import type { RunSummary } from '../../../shared/model/run.ts';
+import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
 
 const t = terminalWords(en, ar);
 
@@ -125,6 +128,9 @@ async function handOver(session: AppSession, runId: string, to: string, note: st
     { isPatient: true },
   );
   const isShared = history !== undefined && history.behind.length === 0;
+  const known = [...new Set(history?.consoles.map(({ operator }) => operator))];
+  if (known.length > 0 && !known.some((name) => name.includes(to)))
+    session.printer.note(t('unknownOperator', { operator: to, known: known.join(', ') }));
   session.printer.result({ runId, isShared }, () => [t(isShared ? 'handedOver' : 'handedOverHere', { operator: to })]);
 }
 
@@ -155,7 +161,7 @@ async function listRuns(session: AppSession, most: number): Promise<void> {
       console: runs[id]!.console ?? null,
     }));
   const open = Object.values(runs).filter(
-    ({ status }) => status === 'waiting' || status === 'paused' || status === 'interrupted',
+    ({ status, console }) => status === 'interrupted' || (!console && (status === 'waiting' || status === 'paused')),
   );
   const states = session.printer.isJson ? [] : await Promise.all(open.map(({ id }) => runStateOf(session, id)));
   session.printer.result(newest, () =>
@@ -182,8 +188,20 @@ async function listRuns(session: AppSession, most: number): Promise<void> {
 
 async function showRun(session: AppSession, runId: string): Promise<void> {
   const state = await runStateOf(session, runId);
+  const { run, conclusion } = state;
+  // The advice on caches reads Redis, and says so itself if it cannot.
+  const own = { ...session, options: { ...session.options, profile: run.profileId } };
+  if (conclusion?.replaced) await connectProfile(own, { mayPrompt: false }).catch(discardAs('reported'));
   const view = runView(state, await runbookTextsOfRun(session, runId), null, await readCacheAdvice(session, state));
-  session.printer.result(view, () => [...formatRunDetails(view), ...continueRunHints(state)]);
+  session.printer.result(view, () => [...peopleOfRun(run), ...formatRunDetails(view), ...continueRunHints(state)]);
+}
+
+/** Empty for a run that only this console has worked on. */
+function peopleOfRun(run: RunSummary): readonly string[] {
+  const { startedBy = run.operator, startedOn, console } = run;
+  const starter = startedOn || console ? [t('startedBy', { who: personOn(startedBy, startedOn) })] : [];
+  const taker = startedOn?.id === console?.id ? [] : [t('takenOverBy', { who: personOn(holderOfRun(run), console) })];
+  return [...starter, ...taker].map(escapeForTerminal);
 }
 
 /** Whoever only looks on does not cancel the run by leaving. */

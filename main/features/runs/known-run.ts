@@ -2,6 +2,7 @@
 
 import { isError } from '../../../shared/errors/kinds.ts';
 import { isRunActive, type RunbookInfo, type RunState, type RunSummary } from '../../../shared/model/run.ts';
+import type { TeamConsole } from '../../../shared/model/team.ts';
 import { missingRunbookError } from '../../runbooks/engine/runbook.ts';
 import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import { withEngineRunTexts } from '../../../shared/texts/say-server.ts';
@@ -46,9 +47,14 @@ export function withTeamRuns(
   });
 }
 
-/** The operator, with the machine unless it is this one. */
-export function operatorOfRun({ operator, console }: Pick<RunSummary, 'operator' | 'console'>): string {
-  return console ? t('operatorOn', { operator, machine: console.machine }) : operator;
+/** A person, with the machine unless it is this one. */
+export const personOn = (operator: string, console: TeamConsole | undefined): string =>
+  console ? t('operatorOn', { operator, machine: console.machine }) : operator;
+
+export function operatorOfRun({ operator, console, handedOverBy }: RunSummary): string {
+  return console && handedOverBy
+    ? t('operatorFrom', { operator, from: personOn(handedOverBy, console) })
+    : personOn(operator, console);
 }
 
 /** Throws `not_found`. */

@@ -3,7 +3,6 @@
 import type { Command } from 'commander';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import type { AppSession, CommonCliOptions } from '../../terminal/session.ts';
-import { untilCaughtUp } from '../../terminal/team.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { followRun, type PresetStepAnswer } from './follow-run.ts';
 import { formatRunSummary, runView, type RunResult } from './run-view.ts';
@@ -64,6 +63,5 @@ export async function printRun(
   printRunResult(session, options, options.jsonLines === true ? { runId, run: view } : view, () =>
     formatRunSummary(view),
   );
-  await untilCaughtUp(session);
   return view;
 }

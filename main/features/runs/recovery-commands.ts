@@ -12,7 +12,7 @@ import { exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
 import type { PresetStepAnswer } from './follow-run.ts';
 import {
   findRunbookOfRun,
-  operatorOfRun,
+  personOn,
   runStateOf,
   requireRunSummary,
   runbookTextsOfRun,
@@ -160,9 +160,7 @@ async function showPlanOfOtherConsole(
 ): Promise<boolean> {
   const { run, plan } = await runStateOf(session, runId);
   if (!run.console) return false;
-  const heading = escapeForTerminal(
-    t('takenFrom', { operator: operatorOfRun({ ...run, operator: run.console.operator }) }),
-  );
+  const heading = escapeForTerminal(t('takenFrom', { operator: personOn(run.console.operator, run.console) }));
   for (const line of [heading, ...formatPlanLines(planView(plan, { texts })), '']) session.printer.note(line);
   return true;
 }

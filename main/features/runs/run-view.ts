@@ -193,9 +193,6 @@ const READING_INDENT = ' '.repeat(12);
 /** With every step and note: for a run that is looked at afterwards. */
 export function formatRunDetails(view: RunResult): string[] {
   return [
-    ...(view.console
-      ? [escapeForTerminal(t('operatorOn', { operator: view.operator, machine: view.console.machine }))]
-      : []),
     ...formatSection(
       t('steps'),
       view.steps.map(

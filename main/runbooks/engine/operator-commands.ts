@@ -24,6 +24,7 @@ import {
 } from './records/journal.ts';
 import type { RunList, RunView } from './records/run-list.ts';
 import { nextRemark } from './records/run-record.ts';
+import { requireNotRunningElsewhere } from './team/take-over.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
 import type { RunExecutionContext } from './step-context.ts';
 import type { TargetLocks } from './target-locks.ts';
@@ -79,13 +80,7 @@ export async function sendRunControlCommand(
   await active?.ended; // it has closed its journal, or is about to, and still holds its lock
   const by = options.operator();
   if (isRunActive(status) && !console) return askOwner(options, runId, by, command);
-  if (isRunActive(status) && console && command.kind !== 'note')
-    throw appError(
-      'conflict',
-      'team.run-elsewhere',
-      { runId, operator, machine: console.machine },
-      { retryable: false },
-    );
+  if (command.kind !== 'note') requireNotRunningElsewhere(state.run);
   const isPossible = command.kind === 'note' || (command.kind === 'handOver' && status === 'interrupted');
   if (!isPossible || isDamaged) {
     throw appError(

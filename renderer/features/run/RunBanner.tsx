@@ -1,5 +1,6 @@
 // Where the run stands, in one sentence that is always in the same place: what it does now, or how it ended and what to do next.
 
+import { holderOfRun } from '../../../shared/model/runs/shown-run.ts';
 import {
   isRunActive,
   isRunFinished,
@@ -40,7 +41,7 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
   const { title, text } = useSentence(state, rows, texts, nowMs);
   const t = useWords(en);
   const team = useWords(teamEn);
-  const who = usePersonAt()(run.operator, run.console);
+  const who = usePersonAt()(holderOfRun(run), run.console);
   const isElsewhere = run.console !== undefined && isRunActive(run.status) && !state.outage;
   // Nobody may take it for a run that goes on by itself.
   const isStuck = run.status === 'waiting' || run.status === 'interrupted';

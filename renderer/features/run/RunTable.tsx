@@ -78,10 +78,10 @@ export function RunTable({ caption, runs, hearsWorker = false }: RunTableProps) 
           id: 'operator',
           header: t('list.operator'),
           width: '140px',
-          cell: ({ operator, console }) => (
+          cell: ({ operator, console, handedOverBy }) => (
             <>
               {operator}
-              {console && <span className="small block wrap-anywhere">{console.machine}</span>}
+              {console && !handedOverBy && <span className="small block wrap-anywhere">{console.machine}</span>}
             </>
           ),
         },

@@ -10,6 +10,10 @@ export function shownRunStatus({ status, awaitsAnswer, changedNothing }: RunSumm
   return status === 'interrupted' && awaitsAnswer ? 'waiting' : status;
 }
 
+/** The person on whose console the run is. After a hand-over, that is not yet its operator. */
+export const holderOfRun = ({ handedOverBy, operator }: Pick<RunSummary, 'handedOverBy' | 'operator'>): string =>
+  handedOverBy ?? operator;
+
 /** A run's outputs whose names begin so are the ids of rescue backups of single keys. */
 export const RESCUED_KEYS_OUTPUT = 'rescuedKeys';
 

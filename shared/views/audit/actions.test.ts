@@ -4,8 +4,17 @@ import { actionsOf, statesOfAction } from './actions.ts';
 
 function rowsOf(...lines) {
   const entries = lines.map((line, index) => {
-    const [action, result, runId = null] = line.split(' ');
-    return { number: index + 1, action, result, runId, who: 'dba', target: 'shop', subject: 'any' };
+    const [action, result, runId = null, id] = line.split(' ');
+    return {
+      number: index + 1,
+      action,
+      result,
+      runId,
+      who: 'dba',
+      target: 'shop',
+      subject: 'any',
+      console: id && { id },
+    };
   });
   return actionsOf(entries.reverse()).map(({ entry, result, numbers }) => `${entry.action} ${result} ${numbers}`);
 }
@@ -21,6 +30,13 @@ test('an action and its result are one row, also with others between them', () =
     ),
     ['run.start started 3', 'profile.lock done 2,4', 'run.start failed 1,5'],
   );
+});
+
+test('the result of a run that was taken over belongs to the console that finished it', () => {
+  assert.deepEqual(rowsOf('run.start started a other', 'run.resume started a', 'run.end done a'), [
+    'run.resume done 2,3',
+    'run.start interrupted 1',
+  ]);
 });
 
 test('no entry is hidden: neither an action that never ended, nor a result whose start was not loaded', () => {

@@ -15,6 +15,7 @@ export interface LoggedAction {
 }
 
 const ENDS_OF_RUNS: Readonly<Record<string, string>> = { 'run.end': 'run.start', 'run.dry.end': 'run.dry' };
+const GOES_ON = ['run.resume', 'run.undo'];
 
 const identityOf = ({ action, who, target, subject, runId, console }: AuditEntry): string =>
   JSON.stringify(
@@ -27,7 +28,17 @@ export function actionsOf(entries: readonly AuditEntry[]): readonly LoggedAction
   const begun = new Map<string, AuditEntry[]>();
   /** A run that was taken over ends on another console, whose clock may put the end before the start. */
   const earlyEnds = new Map<string, AuditEntry[]>();
+  /** The rows of runs that another console went on with. Their end belongs to that console's row. */
+  const takenOver = new Set<readonly AuditEntry[]>();
   for (const entry of [...entries].reverse()) {
+    const ofRun = identityOf({ ...entry, action: 'run.start' });
+    const before = GOES_ON.includes(entry.action) ? begun.get(ofRun) : undefined;
+    if (before && before[0]!.console?.id !== entry.console?.id) {
+      takenOver.add(before);
+      rows.push([entry]);
+      begun.set(ofRun, rows.at(-1)!);
+      continue;
+    }
     const identity = identityOf(entry);
     const isStart = entry.result === 'started';
     const halves = isStart ? earlyEnds : begun;
@@ -44,7 +55,8 @@ export function actionsOf(entries: readonly AuditEntry[]): readonly LoggedAction
   return rows.reverse().map((row) => {
     const [first, last] = [row[0]!, row.at(-1)!];
     const numbers = row.map(({ number }) => number);
-    return { entry: first.runId ? first : last, last, result: last.result, numbers, keys: row.map(auditEntryKey) };
+    const result = takenOver.has(row) ? 'interrupted' : last.result;
+    return { entry: first.runId ? first : last, last, result, numbers, keys: row.map(auditEntryKey) };
   });
 }
 

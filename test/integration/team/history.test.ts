@@ -219,6 +219,17 @@ test('an encrypted history shows nothing without the passphrase, and a plain one
   assert.equal((await stranger.sync()).skipped[0].error.id, 'team.encrypted-file');
   assert.equal(stranger.run(runId), undefined);
   assert.deepEqual(await faultsOf(stranger), [], 'a chain is checked without the key');
+
+  const passphrase = 'the passphrase of the team';
+  const early = await sealed.add('early', { passphrase: undefined, secrets: { backupPassphrase: passphrase } });
+  const trusted = async (console) => (await console.sync()).consoles.filter(({ isTrusted }) => isTrusted);
+  assert.deepEqual(await trusted(early), []);
+  await early.close();
+  const encrypting = await sealed.add('early', { folder: early.folder });
+  assert.deepEqual(
+    (await trusted(encrypting)).map(({ operator }) => operator),
+    ['day'],
+  );
 });
 
 test('a run without a lease is interrupted once its console has been silent, and not by clocks that differ', async () => {

@@ -1,7 +1,7 @@
 // Two consoles with different clocks and ids for one connection, and a command line, share an incident and their audit logs.
 
 import assert from 'node:assert/strict';
-import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { machineName } from '../../../main/kit/platform/process-table.ts';
@@ -10,6 +10,7 @@ import type { Profile } from '../../../shared/model/profile.ts';
 import { clockAhead } from '../../fixtures/clocks/clock-ahead.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { assertExit, operatorOf } from '../../fixtures/processes/printed-commands.ts';
+import { sentence } from '../../fixtures/sentence.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { stateOf } from '../../interface/stored-answers.ts';
@@ -34,7 +35,7 @@ async function consoleOf(operator: string, id: string, aheadMs: number) {
   const folder = await servers.newFolder('console');
   const lifetime = servers.lifetime.child(operator);
   const started = await startConsole({ lifetime, folder, operator, clock, profile: profileOf(id) });
-  return { ...started, lifetime, sync: () => started.engine.team.sync(id) };
+  return { ...started, lifetime, sync: () => started.engine.team.sync(id, true) };
 }
 
 const day = await consoleOf('day', 'shop', 5 * 60_000);
@@ -119,4 +120,20 @@ test('the audit log and its export have all consoles, and its check names what i
   const faultsOf = (operator: string) =>
     team.chains.find(({ console }) => console.operator === operator).faults.map(({ kind }) => kind);
   assert.deepEqual([ok, faultsOf('day'), faultsOf('night')], [true, ['changed'], ['gap']]);
+});
+
+test('a command that declares an incident sends it, or says that the history is behind', async () => {
+  const declare = (title: string) => auditor.marsad('incident', 'open', title);
+  const titles = async () => {
+    await day.engine.team.sync(day.profileId, true);
+    return Object.values((await stateOf(day.app, 'incidents.watch', {})).incidents).map(({ title }) => title);
+  };
+  assertExit(await declare('From a shell'), 0);
+  await waitFor(async () => (await titles()).includes('From a shell'));
+  await day.lifetime.dispose(); // it would write the folder again
+  await rename(join(store, 'history'), join(store, 'away'));
+  await writeFile(join(store, 'history'), '');
+  const { code, stderr } = await declare('Unheard');
+  assert.equal(code, 0);
+  assert.match(stderr, sentence('team.behind'));
 });

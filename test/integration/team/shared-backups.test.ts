@@ -32,7 +32,7 @@ async function consoleOn(store: string, id: string, keep = { count: 5 }) {
 }
 
 async function exchange(...consoles): Promise<void> {
-  for (const { engine, profileId } of consoles) await engine.team.sync(profileId);
+  for (const { engine, profileId } of consoles) await engine.team.sync(profileId, true);
 }
 
 test('a console counts and restores the backups that another one took of its servers, and never deletes them', async () => {

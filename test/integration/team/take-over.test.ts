@@ -57,7 +57,7 @@ async function eveningShift(day) {
 
 test('a guided run is followed, handed over, and finished elsewhere with its answers and notes', async () => {
   const team = await startTeam(servers, common);
-  const [day, night] = [await team.add('day'), await team.add('night')];
+  const [day, night] = [await team.add('day'), await team.add('night', { profile: { name: 'Night' } })];
   await night.sync();
   await day.sync();
   const runId = await eveningShift(day);
@@ -65,6 +65,8 @@ test('a guided run is followed, handed over, and finished elsewhere with its ans
   await night.sync();
   const seen = night.run(runId);
   assert.deepEqual([seen.status, seen.profileId, seen.console.operator], ['waiting', 'of-night', 'day']);
+  assert.equal(night.engine.runbooks.run(runId).get().state.plan.target, 'Night');
+  await assert.rejects(night.engine.runbooks.ways(runId), { id: 'team.run-elsewhere' });
   await assert.rejects(answer(night, runId, 'night'), { id: 'team.run-elsewhere' });
   await assert.rejects(night.engine.runbooks.cancel(runId), { id: 'team.run-elsewhere' });
 
@@ -72,6 +74,7 @@ test('a guided run is followed, handed over, and finished elsewhere with its ans
   await day.engine.runbooks.settled(runId);
   await day.sync();
   await night.sync();
+  assert.deepEqual([night.run(runId).operator, night.run(runId).handedOverBy], ['night', 'day']);
   assert.equal(await obstacleOf(night, runId), 'engine.way.untrusted');
   await assert.rejects(takeWay(night.engine.runbooks, runId, 'resume'), { code: 'blocked' });
   await night.trustAll();
@@ -89,6 +92,7 @@ test('a guided run is followed, handed over, and finished elsewhere with its ans
     assert.equal(Object.values(notes)[0].handedOver.words, 'one step is left');
   }
   assert.deepEqual([day.run(runId).console?.operator, night.run(runId).console], ['night', undefined]);
+  assert.deepEqual([day.run(runId).startedOn, night.run(runId).startedOn.operator], [undefined, 'day']);
 });
 
 test('a run that was handed over is let go when the first other console appears', async () => {

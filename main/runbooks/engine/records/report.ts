@@ -1,6 +1,8 @@
 // The report of a run for a ticket or a post-mortem: plan, decisions, readings, timings, result. It tells only what the journal
 // holds.
 
+import { personAndMachine } from '../../../../shared/model/audit.ts';
+import { holderOfRun } from '../../../../shared/model/runs/shown-run.ts';
 import type {
   ExportedDocument,
   Plan,
@@ -144,7 +146,11 @@ function summaryLines({ state, leases, remarks, auditHead, decisions }: RunRecor
     line('result', error ? [result, ' – ', error.message] : result),
     ...lineIf('next', error?.hint),
     line('run', phrase('runOf', { run: code(run.id), runbook: code(plan.runbookId), target: plan.target })),
-    line('operator', as(run.startedBy ?? run.operator)),
+    line('operator', as(personAndMachine(run.startedBy ?? run.operator, run.startedOn?.machine))),
+    ...lineIf(
+      'takenOver',
+      run.startedOn?.id === run.console?.id ? undefined : personAndMachine(holderOfRun(run), run.console?.machine),
+    ),
     ...decisions
       .filter(({ what }) => what === 'handed over')
       .map(({ atMs, by, words }) =>

@@ -181,7 +181,7 @@ export const untrustedConsoleOf = ({ takenFrom }: RunRecord): TeamConsole | unde
 
 /** Whoever writes the first entry of a turn has the run. */
 function inTurn({ mayLackEntries: _lacks, ...record }: RunRecord, turn: number): RunRecord {
-  const { console: _console, ...run } = record.state.run;
+  const { console: _console, handedOverBy: _by, ...run } = record.state.run;
   return { ...record, turn, state: { ...record.state, run } };
 }
 
@@ -256,7 +256,13 @@ export function applyJournalEntry(before: RunRecord, entry: JournalEntry): RunRe
     case 'handover': {
       const { by, to } = entry;
       const words = entry.text === '' ? `to ${to}` : `to ${to}: ${entry.text}`;
-      const handed = { ...record, state: { ...state, run: { ...state.run, operator: to } } };
+      const handed = {
+        ...record,
+        state: {
+          ...state,
+          run: { ...state.run, operator: to, handedOverBy: state.run.handedOverBy ?? state.run.operator },
+        },
+      };
       const noted = withNote(handed, {
         atMs,
         by,
@@ -271,7 +277,11 @@ export function applyJournalEntry(before: RunRecord, entry: JournalEntry): RunRe
     case 'left':
       return markRunInterrupted(record, entry.error ?? null);
     case 'stopped':
-      return withDecision(record, entry, { by: entry.by, what: 'stopped', words: entry.reason });
+      return withDecision(withStatus(record, state.run.status, { operator: entry.by }), entry, {
+        by: entry.by,
+        what: 'stopped',
+        words: entry.reason,
+      });
     case 'cleaning':
       return { ...record, isCleaning: true };
     case 'cleaned': {

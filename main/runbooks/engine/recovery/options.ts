@@ -26,11 +26,12 @@ import { claimOf } from './claim.ts';
 import type { RunbookEngineParts } from '../start-run.ts';
 import { createStepContext, journalOfRun, NEVER_ABORTED_SIGNAL, rejectJournalWrite } from '../step-context.ts';
 import { completionOfBegunAct, pollStepCompletion } from '../steps.ts';
-import { actsBeyondJournal, takeOverObstacle } from '../team/take-over.ts';
+import { actsBeyondJournal, requireNotRunningElsewhere, takeOverObstacle } from '../team/take-over.ts';
 import { runbookTargetAreas } from '../target-locks.ts';
 
 export function requireRecoverable(record: RunRecord): void {
   if (runNeedsRecovery(record)) return;
+  requireNotRunningElsewhere(record.state.run);
   const { id, status } = record.state.run;
   throw appError('conflict', 'runbook.run-not-interrupted', { id, status }, { retryable: false });
 }

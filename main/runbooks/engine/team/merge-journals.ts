@@ -11,8 +11,8 @@ export interface MergedJournal extends WrittenJournal {
   readonly holder: TeamConsole | undefined;
   /** The other consoles that had a turn. */
   readonly takenFrom: readonly TeamConsole[];
-  /** This console's id for the connection, if the run began elsewhere. */
-  readonly profileId: string | undefined;
+  /** The log that has the plan, if the run began elsewhere. */
+  readonly origin: SharedLog | undefined;
   readonly lacksHashes: boolean;
 }
 
@@ -51,7 +51,7 @@ export function mergeJournals(own: WrittenJournal, logs: readonly SharedLog[]): 
     isDamaged: turns.some(({ isCut }) => isCut),
     holder: turns.at(-1)!.log?.console,
     takenFrom: [...others.values()],
-    profileId: start.log?.profileId,
+    origin: start.log,
     lacksHashes: turns.some(({ log }) => log?.lines.some((line) => line.includes(WITHHELD))),
   };
 }

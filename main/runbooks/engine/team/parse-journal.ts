@@ -44,6 +44,7 @@ const FIELDS: Readonly<Record<string, z.ZodType>> = {
     scheduleId: Id,
   }),
   resumed: z.object(Person),
+  stopped: z.object({ by: Words, reason: Words }),
   handover: z.object({ to: Words, text: Words, by: Words }),
   note: z.object({ text: Words, by: Words }),
   left: z.object({ error: Failure.optional() }),

@@ -4,20 +4,20 @@ import type { SignOfLife } from '../../../team/team-history.ts';
 import { markRunInterrupted, replayJournal, withUpdatedStep, type RunRecord } from '../records/run-record.ts';
 import type { MergedJournal } from './merge-journals.ts';
 
-export function replaySharedJournal({ entries, holder, takenFrom, profileId, lacksHashes }: MergedJournal): RunRecord {
+export function replaySharedJournal({ entries, holder, takenFrom, origin, lacksHashes }: MergedJournal): RunRecord {
   const record = replayJournal(entries);
   const { run, plan } = record.state;
-  const here = profileId === undefined ? {} : { profileId };
+  const here = origin && { profileId: origin.profileId };
   const isOnlyShown = lacksHashes || takenFrom.some(({ isTrusted }) => !isTrusted);
   return {
     ...record,
     state: {
       ...record.state,
-      run: { ...run, ...here, ...(holder && { console: holder }) },
-      plan: { ...plan, ...here },
+      run: { ...run, ...here, ...(origin && { startedOn: origin.console }), ...(holder && { console: holder }) },
+      plan: { ...plan, ...here, target: origin?.profileName ?? plan.target },
     },
     takenFrom,
-    ...(profileId !== undefined && { startedElsewhere: plan }),
+    ...(origin && { startedElsewhere: plan }),
     // Without its data, no code of a runbook ever sees what a stranger has written.
     ...(isOnlyShown && { isOnlyShown, data: null, records: {} }),
   };

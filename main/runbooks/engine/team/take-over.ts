@@ -2,6 +2,8 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import type { Profile } from '../../../../shared/model/profile.ts';
+import { isRunActive, type RunSummary } from '../../../../shared/model/run.ts';
+import { holderOfRun } from '../../../../shared/model/runs/shown-run.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import type { RunbookEngineOptions } from '../engine-options.ts';
@@ -17,6 +19,12 @@ interface Parts {
 
 const isSettled = ({ state }: RunRecord, stepId: string): boolean =>
   ['done', 'skipped'].includes(state.steps[stepId]!.status);
+
+export function requireNotRunningElsewhere(run: RunSummary): void {
+  if (!run.console || !isRunActive(run.status)) return;
+  const values = { runId: run.id, operator: holderOfRun(run), machine: run.console.machine };
+  throw appError('conflict', 'team.run-elsewhere', values, { retryable: false });
+}
 
 export function requireTrusted(record: RunRecord): void {
   const { id: consoleId, operator, machine } = untrustedConsoleOf(record) ?? {};

@@ -1,5 +1,6 @@
 // What the screens say about other consoles: who is changing something, and whether the shared history is complete.
 
+import { holderOfRun } from '../../../../shared/model/runs/shown-run.ts';
 import { isRunActive, type RunSummary } from '../../../../shared/model/run.ts';
 import { findRunbook, runbookIdOfRun } from '../../../../shared/runbook-id.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
@@ -40,7 +41,7 @@ export function ColleaguesRuns({ profileId }: { readonly profileId: string }) {
         key={run.id}
         {...(stage === 'interrupted' && { health: 'attention' })}
         title={t(`now.${stage}`, {
-          who: stage === 'awaits' ? run.operator : personAt(run.operator, run.console),
+          who: stage === 'awaits' ? run.operator : personAt(holderOfRun(run), run.console),
           title: sayText(run.title, runbook?.texts),
         })}
         action={
