@@ -14,6 +14,7 @@ function rowsOf(...lines) {
       target: 'shop',
       subject: 'any',
       console: id && { id },
+      hash: '',
     };
   });
   return actionsOf(entries.reverse()).map(({ entry, result, numbers }) => `${entry.action} ${result} ${numbers}`);
