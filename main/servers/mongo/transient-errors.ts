@@ -17,7 +17,13 @@ export const MEMBER_PAUSE_MS = 200;
 
 export function isElectionError(error: unknown): boolean {
   if (error instanceof MongoServerError) return mongoErrorKind(error) === 'election';
-  return error instanceof MongoNetworkError || error instanceof MongoServerSelectionError;
+  return error instanceof MongoNetworkError || error instanceof MongoServerSelectionError || isSocketWriteError(error);
+}
+
+/** The driver does not wrap the error of a socket that breaks while a command is written to it. */
+function isSocketWriteError(error: unknown): boolean {
+  const { syscall, code } = (error ?? {}) as NodeJS.ErrnoException;
+  return syscall === 'write' && (code === 'ECONNRESET' || code === 'EPIPE');
 }
 
 /** The cause lies outside of what is read. */
