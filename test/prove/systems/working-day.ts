@@ -6,6 +6,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Lifetime } from '../../../shared/lifetime.ts';
+import { isBackupId } from '../../../shared/model/backup.ts';
 import { openPageAt } from '../../fixtures/page/console-page.ts';
 import { isRefusedByWindows } from '../../fixtures/systems/file-rules.ts';
 import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
@@ -157,7 +158,7 @@ export function workingDay(lifetime: Lifetime, desk: Desk, servers: Servers): Re
     },
 
     async 'runs a schedule'() {
-      const before = await readdir(store);
+      const before = (await readdir(store)).filter(isBackupId);
       await json([
         'schedule',
         'add',
@@ -177,7 +178,7 @@ export function workingDay(lifetime: Lifetime, desk: Desk, servers: Servers): Re
         { intervalMs: 5_000 },
       );
       assert.equal(result, 'done');
-      assert.equal((await readdir(store)).length, before.length + 1);
+      assert.equal((await readdir(store)).filter(isBackupId).length, before.length + 1);
       await json(['schedule', 'remove', scheduleId]);
     },
 

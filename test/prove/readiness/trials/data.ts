@@ -2,6 +2,7 @@
 
 import { readdir, rename, writeFile } from 'node:fs/promises';
 import { DAY_MS, HOUR_MS } from '../../../../main/readiness/features/scorecard/point.ts';
+import { isBackupId } from '../../../../shared/model/backup.ts';
 import { s3Server } from '../../../fixtures/backup/s3-server.ts';
 import { runRunbook } from '../../../fixtures/console.ts';
 import { clockAhead } from '../../../fixtures/clocks/clock-ahead.ts';
@@ -72,7 +73,7 @@ export const trials: readonly Trial[] = [
       const [first, beside] = [await local('first'), await local('beside')];
       const oneDisk = await console({ redisSeeds, profile: { stores: [first, beside] } });
       await runRunbook(oneDisk, 'backup.take');
-      const set = (await readdir(first.folder)).find((name) => !name.startsWith('.'));
+      const set = (await readdir(first.folder)).find(isBackupId);
       await runRunbook(oneDisk, 'backup.copy', { set: set!, to: 'beside' });
       await expect(oneDisk, 'data.second-store', 'missing', /one disk/);
 
