@@ -3,6 +3,7 @@
 import type { RunbookInfo, RunsState, RunSummary } from '../../shared/model/run.ts';
 import { HEALTH_BY_RUN_STATUS } from '../../shared/model/runs/run-health.ts';
 import { RECENT_RUNS } from '../../shared/model/runs/history.ts';
+import { isAwaitingColleague } from '../../shared/model/runs/shown-run.ts';
 import { text } from '../../shared/text.ts';
 import type { Log } from '../kit/log.ts';
 import type { Session } from './session.ts';
@@ -27,7 +28,12 @@ export function createRunEvents({ sessionOf, areaOf, log }: RunEventsOptions): (
     reported.set(run.id, run.status);
     if (reported.size > RECENT_RUNS) reported.delete(reported.keys().next().value!);
     if (before === run.status || (before === undefined && run.endedMs !== null)) return;
-    if (run.dryRun || (run.status === 'running' && (before === 'waiting' || before === 'paused'))) return;
+    if (
+      run.dryRun ||
+      isAwaitingColleague(run) ||
+      (run.status === 'running' && (before === 'waiting' || before === 'paused'))
+    )
+      return;
     const kind = run.status !== 'running' ? run.status : before === undefined ? 'started' : 'resumed';
     log.info(`run.${kind}`, { runId: run.id, runbookId: run.runbookId, profileId: run.profileId });
     const session = sessionOf(run.profileId);

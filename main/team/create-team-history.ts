@@ -121,7 +121,7 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
           canSignIn: () => canSignIn(profileId),
           runs: () => runs,
           onExchanged: () => show(sync),
-          onTrustChanged: tellOfConsole,
+          onConsoleChanged: tellOfConsole,
         });
         return sync;
       });
@@ -231,6 +231,10 @@ export function createTeamHistory(options: TeamHistoryOptions): TeamHistory & Sh
     watchRuns: (watcher) => void (runs = watcher),
     hasOtherConsoles: (profileId) =>
       isShared(profileId) && read(false, (opened) => followedConsoles(opened, profileId).length > 0),
+    mayLackNews(profileId) {
+      const { consoles = [], behind = [] } = state.get().state.connections[profileId] ?? {};
+      return consoles.length > 0 && behind.length > 0;
+    },
     signOfLife: (consoleId, runId) => read(undefined, (opened) => readSignOfLife(opened, consoleId, runId)),
     noteGrowth: (profileId, runId) => void whenShared(profileId, async ({ current }) => current?.noteGrowth(runId)),
     sendAhead: (profileId) => whenShared(profileId, (sync) => sync.sendAhead()),

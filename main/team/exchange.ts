@@ -36,7 +36,7 @@ export interface ExchangeOptions {
   beats(): readonly RunBeat[];
   /** A store has been read or written, or has failed. */
   onExchanged(): void;
-  onTrustChanged(consoleId: string): void;
+  onConsoleChanged(consoleId: string): void;
   report(error: unknown): void;
 }
 

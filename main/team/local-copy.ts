@@ -26,6 +26,8 @@ const SCHEMA = [
   // Only the batches of this console have a row in lines.
   `CREATE TABLE batches (console TEXT, number INTEGER, hash TEXT, bytes INTEGER, PRIMARY KEY (console, number)) WITHOUT ROWID`,
   `CREATE TABLE lines (hash TEXT PRIMARY KEY, line TEXT)`,
+  // The highest number that a console's files name, also those that could not be read.
+  `CREATE TABLE listed (console TEXT PRIMARY KEY, number INTEGER)`,
   `CREATE TABLE pieces (id INTEGER PRIMARY KEY, kind TEXT, name TEXT, console TEXT, number INTEGER, start INTEGER, lines TEXT)`,
   `CREATE INDEX pieces_by_log ON pieces (kind, name, console)`,
   `CREATE TABLE beats (

@@ -19,7 +19,7 @@ export interface ReceiverOptions {
   readonly clock: Clock;
   readonly keys: BackupKeys;
   readonly encrypts: boolean;
-  onTrustChanged(consoleId: string): void;
+  onConsoleChanged(consoleId: string): void;
   /** `isNews`: it is worth asking the servers for their ids again. */
   isOurs(place: Place, isNews: boolean): Promise<boolean>;
 }
@@ -44,6 +44,8 @@ export class Receiver {
   readonly #options: ReceiverOptions;
   /** The paths of the files that hold nothing new. */
   readonly #done = new Set<string>();
+  /** The consoles whose chain has got or lost a hole, which changes how their runs are read. */
+  readonly #reread = new Set<string>();
   readonly #strangers = new Map<string, Stranger>();
 
   constructor(options: ReceiverOptions) {
@@ -66,12 +68,14 @@ export class Receiver {
       return batches !== null;
     });
     this.#judgeKeys();
+    for (const consoleId of this.#reread) this.#options.onConsoleChanged(consoleId);
+    this.#reread.clear();
     return found.every(Boolean);
   }
 
   /** Only who has the connection's present key or passphrase can wrap a data key with it. Encryption may be turned on or changed at any time. */
   #judgeKeys(): void {
-    const { copy, profileId, keys, onTrustChanged } = this.#options;
+    const { copy, profileId, keys, onConsoleChanged } = this.#options;
     const consoles = copy.all<{ id: string; knowsKey: number }>(
       'SELECT id, knowsKey FROM consoles WHERE profile = ?',
       profileId,
@@ -81,7 +85,7 @@ export class Receiver {
       const knows = Number(opened.some(({ wrapped }) => keys.isCurrent(JSON.parse(wrapped) as WrappedKey)));
       if (knows === knowsKey) continue;
       copy.run('UPDATE consoles SET knowsKey = ? WHERE id = ?', knows, id);
-      onTrustChanged(id);
+      onConsoleChanged(id);
     }
   }
 
@@ -151,10 +155,17 @@ export class Receiver {
           index += 1
         ) {
           const error = takeOne(batches[index]!, first + index);
-          if (error && !this.skipped.has(path)) this.skipped.set(path, error);
+          if (error) this.#skip(path, error, consoleId, first + index);
         }
       });
     this.#done.add(path);
+  }
+
+  #skip(path: string, error: ErrorData, consoleId: string, number: number): void {
+    if (!this.skipped.has(path)) this.skipped.set(path, error);
+    const NOTE = 'INSERT INTO listed VALUES (?, ?) ON CONFLICT DO UPDATE SET number = max(number, excluded.number)';
+    this.#options.copy.run(NOTE, consoleId, number);
+    this.#reread.add(consoleId);
   }
 
   async #keyOf({ consoleId, key: wrapped }: Batch, file: string): Promise<Uint8Array | ErrorData> {
@@ -177,6 +188,9 @@ export class Receiver {
 
   #insert({ consoleId, number, hash, writtenMs }: Batch, { operator, machine, beats, pieces }: BatchContent): void {
     const { copy, profileId, clock } = this.#options;
+    const last = copy.get<{ number: number }>('SELECT number FROM consoles WHERE id = ?', consoleId)?.number ?? 0;
+    if (number !== last + 1 || copy.get('SELECT 1 FROM listed WHERE console = ? AND number >= ?', consoleId, number))
+      this.#reread.add(consoleId);
     copy.run('INSERT INTO batches VALUES (?, ?, ?, 0)', consoleId, number, hash);
     copy.run(
       `INSERT INTO consoles VALUES (?, ?, '', '', ?, 0, 0, 0, NULL, 1)

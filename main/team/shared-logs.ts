@@ -5,6 +5,7 @@ import type { LocalCopy } from './local-copy.ts';
 import type { LogKind, SharedLog, SignOfLife } from './team-history.ts';
 
 const IS_TRUSTED = 'coalesce(trust, knowsKey)';
+const ENDED = /^\{"type":"end"/;
 const CONSOLE = `SELECT id, profile, operator, machine, firstSeenMs, writtenMs AS lastWrittenMs, ${IS_TRUSTED} AS isTrusted FROM consoles`;
 
 type ConsoleRow = Omit<KnownConsole, 'isTrusted'> & { readonly profile: string; readonly isTrusted: number };
@@ -26,8 +27,8 @@ export function logNames(copy: LocalCopy, kind: LogKind): ReadonlyMap<string, nu
 }
 
 export function readSharedLogs(copy: LocalCopy, kind: LogKind, name: string): readonly SharedLog[] {
-  const pieces = copy.all<{ console: string; start: number; lines: string }>(
-    'SELECT console, start, lines FROM pieces WHERE kind = ? AND name = ? ORDER BY console, number, id',
+  const pieces = copy.all<{ console: string; number: number; start: number; lines: string }>(
+    'SELECT console, number, start, lines FROM pieces WHERE kind = ? AND name = ? ORDER BY console, number, id',
     kind,
     name,
   );
@@ -44,8 +45,21 @@ export function readSharedLogs(copy: LocalCopy, kind: LogKind, name: string): re
       for (const line of added.slice(Math.max(0, next - start))) lines.push(line);
       next = Math.max(next, start + added.length);
     }
+    if (kind === 'run' && !ENDED.test(lines.at(-1) ?? '') && hasHoleAfter(copy, id, own.at(-1)!.number))
+      gapAt ??= lines.length;
     return { profileId: profile, console: { id, operator, machine, isTrusted: isTrusted === 1 }, name, lines, gapAt };
   });
+}
+
+/** A batch that is missing or cannot be read may hold the rest of a run. */
+function hasHoleAfter(copy: LocalCopy, consoleId: string, number: number): boolean {
+  const { count, last } = copy.get<{ count: number; last: number | null }>(
+    'SELECT count(*) AS count, max(number) AS last FROM batches WHERE console = ? AND number > ?',
+    consoleId,
+    number,
+  )!;
+  const listed = copy.get<{ number: number }>('SELECT number FROM listed WHERE console = ?', consoleId)?.number ?? 0;
+  return number + count < Math.max(last ?? 0, listed);
 }
 
 export function readSignOfLife(copy: LocalCopy, consoleId: string, runId: string): SignOfLife | undefined {

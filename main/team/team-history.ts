@@ -90,6 +90,8 @@ export interface RunWatcher {
 export interface SharedRuns extends SharedLogs, Pick<TeamHistory, 'sync'> {
   watchRuns(watcher: RunWatcher): void;
   hasOtherConsoles(profileId: string): boolean;
+  /** True if there are other consoles, and a store cannot be reached. */
+  mayLackNews(profileId: string): boolean;
   signOfLife(consoleId: string, runId: string): SignOfLife | undefined;
   /** The run's journal has grown. It is sent within a second. */
   noteGrowth(profileId: string, runId: string): void;

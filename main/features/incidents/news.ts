@@ -1,7 +1,7 @@
 // Compares an incident's timeline with what the console sees now, and returns what the timeline lacks. It is pure, so any console can ask
 // at any time, also after a crash, and nothing is told twice.
 
-import { holderOfRun } from '../../../shared/model/runs/shown-run.ts';
+import { holderOfRun, isAwaitingColleague } from '../../../shared/model/runs/shown-run.ts';
 import type { TeamConsole } from '../../../shared/model/team.ts';
 import { z } from 'zod';
 import { auditEntryKey, type AuditEntry } from '../../../shared/model/audit.ts';
@@ -98,8 +98,8 @@ function runNews(record: IncidentRecord, run: RunSummary, seen: IncidentObservat
   )
     return [];
   const known = record.runs.get(run.id);
-  // A run that waits for the colleague is told by its hand-over.
-  if (known === run.status || (known !== undefined && run.handedOverBy !== undefined && run.awaitsAnswer)) return [];
+  const now = isAwaitingColleague(run) ? 'waiting' : run.status;
+  if (known === now) return [];
   const isDoneBefore = run.status === 'done' && run.endedMs !== null && run.endedMs < incident.declaredMs;
   if (known === undefined && isDoneBefore && run.scheduleId !== null && !seen.changesServers(run.runbookId)) return [];
   const tell = (status: RunStatus, key: RunStatus | 'started', atMs: number): ObservedIncidentEvent =>
@@ -115,7 +115,7 @@ function runNews(record: IncidentRecord, run: RunSummary, seen: IncidentObservat
     });
   const began = known === undefined ? [tell('running', 'started', run.startedMs)] : [];
   const isAsBegun = known === undefined && run.status === 'running';
-  return isAsBegun ? began : [...began, tell(run.status, run.status, run.endedMs ?? seen.nowMs)];
+  return isAsBegun ? began : [...began, tell(now, now, run.endedMs ?? seen.nowMs)];
 }
 
 const actor = (by: string, console: TeamConsole | undefined) => ({ by, ...(console && { machine: console.machine }) });

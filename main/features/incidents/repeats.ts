@@ -25,8 +25,10 @@ export function createRepeatFinder(): (event: ObservedIncidentEvent, console: ob
     const { atMs } = entry;
     place += 1;
     if (subject.kind === 'watch' && !subject.isFull) {
+      // Each command that connects begins to watch anew.
+      const isAgain = atMs - (watching.get(console)?.atMs ?? -Infinity) < MAX_SKEW_MS;
       watching.set(console, { place, atMs });
-      return false;
+      return isAgain;
     }
     const what = identityOf(event);
     const watch = watching.get(console);

@@ -1,12 +1,14 @@
 // Asks for the answer to a manual step on a terminal. Without a terminal it says how to answer later.
 
 import { isRunActive, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { isAwaitingColleague } from '../../../shared/model/runs/shown-run.ts';
+import { errorWordingWithHint } from '../../kit/app-error.ts';
 import type { Text } from '../../../shared/text.ts';
 import { escapeForTerminal, escapeLinesForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
 import { styleTerminalText } from '../../terminal/printer.ts';
 import type { AppSession } from '../../terminal/session.ts';
 import { withTerminalPrompt, type AskUser } from '../../terminal/terminal.ts';
-import { runbookTranslator, terminalWords } from '../../terminal/words.ts';
+import { runbookTranslator, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { parseInteger } from '../../../shared/input/numbers.ts';
 import { marsadCommand } from '../../../shared/writers/marsad-command.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -82,11 +84,12 @@ export function continueRunHints(state: RunState): readonly string[] {
   if (run.status === 'waiting') return [answerStepHint(state)];
   if (run.status === 'paused') return [t('toContinue', { command: marsadCommand('runs continue', [run.id]) })];
   if (run.status !== 'interrupted') return [];
+  if (run.error?.id === 'team.run-unread') return [`${run.id}: ${errorWordingWithHint(run.error)[spokenLanguage()]}`];
   const open = plan.steps.find(({ id }) => steps[id]?.status !== 'done' && steps[id]?.status !== 'skipped');
   const asked = open?.kind === 'manual' && steps[open.id]?.answer === null ? open.id : null;
   return [
     ...(asked === null || !state.canResume ? [] : [answerStepHint({ run, plan, waitingFor: asked })]),
-    t('toSettle', { command: marsadCommand('runs ways', [run.id]) }),
+    ...(isAwaitingColleague(run) ? [] : [t('toSettle', { command: marsadCommand('runs ways', [run.id]) })]),
   ];
 }
 

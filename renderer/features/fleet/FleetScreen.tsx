@@ -15,7 +15,7 @@ import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import { RecentDataLossNotice } from '../backups/timeline/RecentDataLossNotice.tsx';
 import { PendingApprovals } from '../approval/PendingApprovals.tsx';
-import { ColleaguesRuns } from '../run/team/TeamNotices.tsx';
+import { ColleaguesRuns, HistoryNotice } from '../run/team/TeamNotices.tsx';
 import { OnboardingReminder } from '../start/OnboardingReminder.tsx';
 import { MemberInspector } from '../topology/inspector/MemberInspector.tsx';
 import { isSingleHostFleet } from '../topology/node-facts.ts';
@@ -60,6 +60,7 @@ export function FleetScreen() {
         />
       )}
       <ColleaguesRuns profileId={profileId} />
+      <HistoryNotice profileId={profileId} needsTeam />
       <PendingApprovals profileId={profileId} most={3} />
       {fleet ? (
         <Board key={profileId} fleet={fleet} isStale={isStale} />

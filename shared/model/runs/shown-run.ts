@@ -14,6 +14,10 @@ export function shownRunStatus({ status, awaitsAnswer, changedNothing }: RunSumm
 export const holderOfRun = ({ handedOverBy, operator }: Pick<RunSummary, 'handedOverBy' | 'operator'>): string =>
   handedOverBy ?? operator;
 
+/** Its console has let go of it after a hand-over. That is no interruption to people. */
+export const isAwaitingColleague = ({ status, awaitsAnswer, handedOverBy }: RunSummary): boolean =>
+  status === 'interrupted' && awaitsAnswer === true && handedOverBy !== undefined;
+
 /** A run's outputs whose names begin so are the ids of rescue backups of single keys. */
 export const RESCUED_KEYS_OUTPUT = 'rescuedKeys';
 

@@ -155,6 +155,34 @@ test('a changed, missing or newer file is named, the rest is read, and its conso
   assert.deepEqual(await faultsOf(witness), []);
 });
 
+test('a run whose end is in a damaged file cannot be taken over, and shows its result once the file is back', async () => {
+  const team = await startTeam(servers, common);
+  const day = await team.add('day');
+  const runId = await day.start('own.ask');
+  await day.until(runId, 'waiting');
+  await day.sync();
+  const before = await readdir(team.history);
+  await day.engine.runbooks.answer(runId, { stepId: 'ask', value: 'done', note: '' });
+  await day.engine.runbooks.settled(runId);
+  await day.close();
+  const later = (await readdir(team.history)).filter((name) => !before.includes(name));
+  for (const name of later) await writeFile(join(team.history, name), 'damaged');
+  const night = await team.add('night');
+  await night.trustAll();
+  assert.equal(night.run(runId).error.id, 'team.run-unread');
+  const { ways } = await night.engine.runbooks.ways(runId);
+  assert.deepEqual(
+    ways.filter(({ possible }) => possible).map(({ way }) => way),
+    ['stop'],
+  );
+  await night.close();
+  for (const name of later) await rm(join(team.history, name));
+  await (await team.add('day', { folder: day.folder })).sync();
+  const again = await team.add('night', { folder: night.folder });
+  await again.sync();
+  assert.equal(again.run(runId).status, 'done');
+});
+
 test('a store that cannot be written holds up no run, and gets everything later', async () => {
   const team = await startTeam(servers, common);
   const [day, night] = [await team.add('day'), await team.add('night')];

@@ -50,7 +50,7 @@ function readRun(dataFolder: string, runId: string, team: SharedRuns | undefined
   }
   const { status, console } = record.state.run;
   if (isRunFinished(status)) return record;
-  if (isDamaged) return damagedRun(record);
+  if (isDamaged) return damagedRun(record, written.isDamaged ? DAMAGED : appError('damaged', 'team.run-unread'));
   if (status === 'interrupted') return record;
   if (console) return asLastHeard(record, team!.signOfLife(console.id, runId));
   return mayProcessBeAlive(record.owner) ? record : markRunInterrupted(record);

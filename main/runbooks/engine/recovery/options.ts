@@ -44,7 +44,7 @@ export interface FoundWays extends RunRecoveryOptions {
 /** What the journal and the servers tell about the run. */
 interface Findings {
   readonly record: RunRecord;
-  /** Why this console's rules forbid going on with another console's run. */
+  /** Why neither a resume nor an undo is allowed, although the run's steps are known. */
   readonly refusal: Text | null;
   /** Null if this version cannot make the run's steps: another version began it, or the runbook is gone or has other steps now. */
   readonly steps: readonly Step[] | null;
@@ -100,7 +100,16 @@ export async function findWays(
     }
   }
   if (view.record().state.run.status === 'interrupted') view.change(() => withStepVerdicts(record, verdicts));
-  const findings = { record, refusal, steps, verdicts, changes, unread: trouble && errorWording(trouble) };
+  // The change may be the work of this very run, which a colleague has finished.
+  const mayBeFinished = changes.length > 0 && team?.mayLackNews(record.state.run.profileId) === true;
+  const findings = {
+    record,
+    refusal: mayBeFinished ? text('engine.way.behind') : refusal,
+    steps,
+    verdicts,
+    changes,
+    unread: trouble && errorWording(trouble),
+  };
   const { run, plan } = record.state;
   const newPlan = {
     runbookId: run.ownRunbook ? runbookIdOfRun(run) : run.runbookId,
@@ -115,7 +124,7 @@ export async function findWays(
     serversRead: trouble === null,
     ...(record.isDamaged && { isDamaged: true }),
     ...(record.takenFrom.length > 0 && { takenFrom: record.takenFrom }),
-    ...((changes.length > 0 || refusal) && run.status === 'interrupted' && { newPlan }),
+    ...((changes.length > 0 || refusal) && !mayBeFinished && run.status === 'interrupted' && { newPlan }),
     ways: ways.map((way) => ({ ...way, hash: hashOf(record, way) })),
   };
 }

@@ -51,6 +51,18 @@ test('every console merges the turns into one order, whatever the clocks say', (
   );
 });
 
+test('a run that one console completed stays done, whatever another did without knowing that', () => {
+  const end = (status: string) => ({ type: 'end', status, error: null, atMs: 9 });
+  for (const [first, second, holder] of [
+    [[plan, resumed('a', 1, 5), end('cancelled')], [resumed('b', 1, 2), end('done')], 'b'],
+    [[plan, resumed('a', 1, 1), resumed('a', 2, 5), end('cancelled')], [resumed('b', 1, 2), end('done')], 'b'],
+    [[plan, end('done')], [resumed('b', 1, 2), end('stopped')], 'a'],
+  ]) {
+    const { run } = replaySharedJournal(mergeJournals(NONE, [logOf('a', first), logOf('b', second)])).state;
+    assert.deepEqual([run.status, run.console.id], ['done', holder]);
+  }
+});
+
 test("a stranger's remark answers nothing, and a stranger's plan does not replace this console's", () => {
   const own = parseSharedJournal(logOf('own', [plan]));
   const answer = { type: 'answer', step: 'ask', value: 'done', atMs: 1, position: [0, 1] };

@@ -38,7 +38,10 @@ export function mergeJournals(own: WrittenJournal, logs: readonly SharedLog[]): 
   const isStart = ({ entries }: Stretch): boolean => entries[0]!.type === 'plan';
   const [start] = stretches.filter(isStart).sort((a, b) => doubt(a) - doubt(b));
   if (start === undefined) return null;
-  const used = [start, ...stretches.filter((each) => !isStart(each) && each.position.some(Boolean))];
+  const used = withCompletionLast([
+    start,
+    ...stretches.filter((each) => !isStart(each) && each.position.some(Boolean)),
+  ]);
   const turns = used.filter((each) => !isRemark(each));
   const others = new Map(turns.flatMap(({ log }) => (log ? [[log.console.id, log.console]] : [])));
   return {
@@ -55,6 +58,18 @@ export function mergeJournals(own: WrittenJournal, logs: readonly SharedLog[]): 
     lacksHashes: turns.some(({ log }) => log?.lines.some((line) => line.includes(WITHHELD))),
   };
 }
+
+/** A console that could not read the history may have undone or stopped a run that another had completed. Its result stands. */
+function withCompletionLast(stretches: readonly Stretch[]): readonly Stretch[] {
+  const turns = stretches.filter((each) => !isRemark(each));
+  const completed = turns.findLast(({ entries }) => entries.some(isCompletion));
+  if (completed === undefined || completed === turns.at(-1)) return stretches;
+  if (completed === turns[0]) return [...stretches, { ...completed, entries: completed.entries.filter(isCompletion) }];
+  return [...stretches.filter((each) => each !== completed), completed];
+}
+
+const isCompletion = (entry: JournalEntry): boolean =>
+  entry.type === 'end' && (entry.status === 'done' || entry.status === 'incomplete');
 
 function stretchesOf({ entries, isDamaged }: WrittenJournal, log: SharedLog | undefined): readonly Stretch[] {
   const stretches: Stretch[] = [];

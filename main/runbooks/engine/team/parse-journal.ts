@@ -70,5 +70,5 @@ export function parseSharedJournal({ lines, gapAt }: SharedLog): WrittenJournal 
     if (Object.hasOwn(FIELDS, data.type) && !FIELDS[data.type]!.safeParse(json).success) break;
     entries.push(json as JournalEntry);
   }
-  return { entries, isDamaged: entries.length < lines.length };
+  return { entries, isDamaged: entries.length < lines.length || gapAt !== null };
 }

@@ -58,9 +58,17 @@ export function ColleaguesRuns({ profileId }: { readonly profileId: string }) {
   });
 }
 
-export function HistoryNotice({ profileId }: { readonly profileId: string }) {
+/** `needsTeam`: it says nothing while this is the only console. */
+export function HistoryNotice({
+  profileId,
+  needsTeam = false,
+}: {
+  readonly profileId: string;
+  readonly needsTeam?: boolean;
+}) {
   const t = useWords(en);
   const history = useStream('team.watch', {}, ({ data }) => data?.connections[profileId]);
+  if (needsTeam && !history?.consoles.length) return null;
   const [behind] = history?.behind ?? [];
   const [skipped] = history?.skipped ?? [];
   return (
