@@ -10,7 +10,7 @@ import type { Lifetime } from '../shared/lifetime.ts';
 import type { RunsState } from '../shared/model/run.ts';
 import type { CapacityForecast } from '../shared/model/alerting/alert.ts';
 import { READ_ONLY_RELOCK_MS } from '../shared/model/profile.ts';
-import { needsApproval } from '../shared/weakened-rules.ts';
+import { needsApproval, profileThatApproves } from '../shared/weakened-rules.ts';
 import { formatCountWithNoun, type Language } from '../shared/text.ts';
 import { openNotificationOutbox } from './fleet/notifications/outbox.ts';
 import { createAuditLog } from './kit/audit/audit-log.ts';
@@ -207,6 +207,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     lingerMs: 300_000, // the shortest chart
   });
 
+  const openMoves = async () => (await import('./between/move/move-files.ts')).createMoveFiles(paths.data, reportFile);
   const ownLibrary = await openLazyRunbookLibrary({
     settingsFolder: paths.settings,
     lifetime,
@@ -236,6 +237,11 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       passwords: createPasswordFiles(join(paths.data, 'passwords', profileId)),
       imports: new DataImportFileStore(host),
       masks,
+      openMoves,
+      continuousBackup: {
+        isOn: async (id) => (await options.self().call('continuous.status', { profileId: id })).enabled,
+        turnOn: (id) => options.self().call('continuous.set', { profileId: id, enabled: true }),
+      },
       cloudflareToken: () => fleet.cloudflareToken(profileId),
       operator: operator(),
       async unattendedSecrets() {
@@ -302,8 +308,11 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     needsApproval,
     report,
     openRun,
-    approve: (plan, approval, { profileId, runbookId }) =>
-      approvals.approve({ plan, profile: fleet.profile(profileId), texts: library.info(runbookId).texts }, approval),
+    approve: (plan, approval, { runbookId }) =>
+      approvals.approve(
+        { plan, profile: profileThatApproves(plan, fleet.profile), texts: library.info(runbookId).texts },
+        approval,
+      ),
     verifyPastApproval: async (...asked) =>
       (await import('./runbooks/approvals/verify-approval.ts')).verifyPastApproval(...asked),
     pdfOf: async (...asked) => (await import('./kit/documents/pdf-of-markdown.ts')).pdfOfMarkdown(...asked),
@@ -372,6 +381,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     damagedFiles,
     audit,
     approvals,
+    otherConnections,
     keyRing,
     masks,
     declarations,

@@ -29,6 +29,7 @@ const FEATURES = {
   mongoInsight: () => import('./features/mongo-insight/feature.ts'),
   mongoUsers: () => import('./features/mongo-users/feature.ts'),
   monitoring: () => import('./features/monitoring/feature.ts'),
+  move: () => import('./features/move/feature.ts'),
   notifications: () => import('./features/notifications/feature.ts'),
   recorder: () => import('./features/recorder/feature.ts'),
   redisExport: () => import('./features/redis-export/feature.ts'),
@@ -52,7 +53,7 @@ type FeatureName = keyof typeof FEATURES;
 /** The features that work without being asked. They start with the engine, in this order. */
 const BACKGROUND: readonly FeatureName[] = ['incidents', 'schedules'];
 /** These start with it, too, in a console that stays open. */
-const LASTING: readonly FeatureName[] = ['recorder', 'reports', 'classroom', 'continuous'];
+const LASTING: readonly FeatureName[] = ['recorder', 'reports', 'classroom', 'continuous', 'move'];
 
 type NamesIn<Module> = Module extends { readonly feature: { readonly contract: infer Part } } ? keyof Part : never;
 type Answered = NamesIn<Awaited<ReturnType<(typeof FEATURES)[FeatureName]>>>;

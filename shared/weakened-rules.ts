@@ -5,7 +5,7 @@
 import { isLoopback, parseAddress } from './address.ts';
 import type { AppServersConfig } from './model/apps/app-tier.ts';
 import type { Approver, Profile } from './model/profile.ts';
-import type { RunbookInfo } from './model/run.ts';
+import type { Plan, RunbookInfo } from './model/run.ts';
 import { isJsonEqual } from './wire/same.ts';
 
 const WEAKENINGS = ['removal', 'environment', 'approval', 'approvers', 'commands', 'restarts'] as const;
@@ -109,4 +109,21 @@ export function needsApproval(profile: Profile, runbook: Pick<RunbookInfo, 'effe
     case 'changes':
       return runbook.effect !== 'read';
   }
+}
+
+/** The plan's connection, with only those approvers whom every connection names that asks for the approval. */
+export function profileThatApproves(
+  plan: Pick<Plan, 'profileId' | 'alsoChanges'>,
+  profileOf: (profileId: string) => Profile,
+): Profile {
+  const own = profileOf(plan.profileId);
+  const others = (plan.alsoChanges ?? []).flatMap(
+    (each) => (each.asksApproval && profileOf(each.profileId).approval) || [],
+  );
+  const [rule, ...more] = [...others, ...(own.approval && own.approval.asks !== 'never' ? [own.approval] : [])];
+  if (others.length === 0 || !rule) return own;
+  const approvers = rule.approvers.filter(({ publicKey }) =>
+    more.every((other) => other.approvers.some((each) => each.publicKey === publicKey)),
+  );
+  return { ...own, approval: { ...rule, approvers } };
 }

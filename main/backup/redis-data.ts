@@ -1,7 +1,12 @@
 // What the jobs that move, rename, copy or compare Redis keys need beside them: search indexes, compaction rules, functions and the
 // content of values.
 
-export { type MissingDefinition, createDefinitions, missingDefinitionsWords } from './redis/definitions/create.ts';
+export {
+  type MissingDefinition,
+  createDefinitions,
+  missingDefinitionsWords,
+  removeDefinitions,
+} from './redis/definitions/create.ts';
 export {
   definitionBytes,
   definitionId,

@@ -15,4 +15,4 @@ export {
   takeRescueBackup,
   type RescueSource,
 } from './take/rescue-backup.ts';
-export { findUsersAndRoles } from './mongo/collections/accounts.ts';
+export { findAdminCollections, findUsersAndRoles, mergeUsersAndRoles } from './mongo/collections/accounts.ts';

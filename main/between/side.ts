@@ -6,8 +6,15 @@ import { appError, errorPart } from '../kit/app-error.ts';
 import { withMongoErrors } from '../servers/mongo/errors.ts';
 import type { ServerContext } from '../steps/step.ts';
 import { matchServers, readMongoIds, readRedisIds } from '../backup/identity.ts';
+import type { RunContext } from '../backup/context.ts';
 
 export type Side = Pick<ServerContext, 'profile' | 'redis' | 'mongo' | 'readValueFormats' | 'readDeclarations'>;
+
+/** What a copy needs of the side that it writes to. Its journal keeps the position from which it goes on after a break. */
+export type CopyContext = Pick<
+  RunContext,
+  'redis' | 'mongo' | 'clock' | 'signal' | 'undo' | 'record' | 'recorded' | 'untilContinued'
+>;
 
 /** Errors name the connection, because either of the two may be the one that fails. */
 export const onMongoOf = <Result>({ profile }: Side, work: () => Promise<Result>): Promise<Result> =>

@@ -18,6 +18,20 @@ export type Reread<Subject> = (
   onDifferent: (subject: Subject, reading: Rereading) => void,
 ) => Promise<void>;
 
+export interface SuspectList<Subject> {
+  add(reread: Reread<Subject>, subject: Subject, bytes: number, fingerprints: Fingerprints | null): void;
+  makeRoom(): Promise<void>;
+}
+
+/** Takes the place of the suspects for a caller that copies whatever differs. */
+export interface Repairs<Name> {
+  add(name: Name): void;
+  /** Waits while too many are open. */
+  readonly makeRoom: () => Promise<void>;
+  /** Gets the number of keys or documents so far. */
+  readonly onCompared: (compared: number) => void;
+}
+
 interface Suspect {
   readonly subject: unknown;
   readonly reread: Reread<unknown>;

@@ -80,6 +80,7 @@ const GROUPS: Readonly<Record<string, readonly CommandLoader[]>> = {
     async () => (await import('../features/monitoring/command.ts')).registerMonitoring,
     async () => (await import('../features/alerts/command.ts')).registerAlerts,
     async () => (await import('../features/compare/command.ts')).registerCompare,
+    async () => (await import('../features/move/command.ts')).registerMove,
     async () => (await import('../features/masks/command.ts')).registerMasks,
   ],
   Web: extensionCommands('Web'),

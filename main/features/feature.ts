@@ -79,6 +79,7 @@ export interface Engine {
   workers(): Promise<WorkerManager>;
   /** What readings may reach of a profile that is connected. Nothing can be changed through it. */
   contextOf(profileId: string, signal: AbortSignal): Promise<RunbookContext>;
+  readonly otherConnections: NonNullable<RunbookContext['otherConnections']>;
   readonly scratch: RunbookContext['scratch'];
   readonly notifier: Notifier;
   readonly alerts: Alerts;

@@ -110,6 +110,10 @@ import { backupRevertRunbook } from './backup/revert/revert.ts';
 import { discardUndoRunbook } from './runs/discard-undo/discard-undo.ts';
 import { stagingRefreshRunbook } from './staging/refresh/refresh.ts';
 import { undoRunbook } from './runs/undo/undo.ts';
+import { moveStartRunbook } from './move/start/start.ts';
+import { moveSwitchRunbook } from './move/switch/switch.ts';
+import { moveBackRunbook } from './move/back/back.ts';
+import { moveFinishRunbook } from './move/finish/finish.ts';
 
 export const coreRunbooks: readonly Runbook[] = [
   redisFailoverRunbook,
@@ -201,6 +205,10 @@ export const coreRunbooks: readonly Runbook[] = [
   mongoImportRunbook,
   mongoCopyFromRunbook,
   stagingRefreshRunbook,
+  moveStartRunbook,
+  moveSwitchRunbook,
+  moveBackRunbook,
+  moveFinishRunbook,
   mongoCreateCollectionRunbook,
   mongoRenameCollectionRunbook,
   mongoDropCollectionRunbook,

@@ -39,6 +39,8 @@ export interface Needs extends LeaseNeeds {
   readonly mongoPrivileges?: readonly string[];
   /** It changes members, slots, settings or users of these databases, which a Kubernetes operator would change back. */
   readonly noOperatorOn?: readonly ('redis' | 'mongo')[];
+  /** The ids of further connections on which it takes the same leases as on its own. */
+  readonly leasedConnections?: readonly string[];
   /** What no two runs may work on at once, and only this machine can lock, such as its nginx. */
   readonly locks?: readonly string[];
 }

@@ -169,6 +169,11 @@ export interface ActStep<Context = ServerContext> extends StepBase<Context> {
   act(context: Context & StepRun): Promise<StepOutcome | Text | undefined>;
   /** The runs that take back the work of this act and of those before it. The engine asks once the act is done. */
   inverses?(context: Context & StepRun): Promise<readonly InverseRun[]>;
+  /**
+   * True once the act has passed its commit point. From then on the run only goes forward: a failure leaves it interrupted, nothing is cleaned
+   * up, and it cannot be undone.
+   */
+  hasCommitted?(context: Context): Promise<boolean>;
   /** Estimates what the act would change, for a dry run. It only reads, and writes nothing to the journal. */
   estimate?(context: Context & StepRun): Promise<ChangeEstimate>;
   /**
@@ -218,6 +223,8 @@ export interface PlanDraft<Data> {
    */
   readonly onlyAdds?: boolean;
   readonly writesElsewhere?: Plan['writesElsewhere'];
+  /** The other connections that it changes. Their rules for production and approvals apply to the run too. */
+  readonly alsoChanges?: readonly Profile[];
   readonly data: Data;
 }
 
@@ -282,4 +289,10 @@ export interface Job<Context, Parameters extends z.ZodType, Data> {
   conclude?(data: Data, run: EndedRun): RunConclusion | undefined;
 }
 
-type TemporaryState = 'open-slots' | 'stopped-server' | 'drained-server' | 'changed-setting' | 'raised-timeout';
+type TemporaryState =
+  | 'open-slots'
+  | 'stopped-server'
+  | 'drained-server'
+  | 'changed-setting'
+  | 'raised-timeout'
+  | 'fenced';

@@ -63,6 +63,14 @@ export async function connectProfilesOfRun(
     await connectOtherProfile(session, id, isStoresOnly).catch((error: unknown) => {
       if (!isConditional || isCancelled(error)) throw error;
     });
+  // The later runbooks of a move take its other connection from the record. Their plans say if they need one that cannot be opened.
+  if (!runbook?.id.startsWith('move.') || 'from' in parameters) return;
+  const { id } = (await findProfile(session)).profile;
+  const move = (await awaitStreamState(session, 'move.watch', {})).moves.find((each) => each.new.profileId === id);
+  if (move)
+    await connectOtherProfile(session, move.old.profileId).catch((error: unknown) => {
+      if (isCancelled(error)) throw error;
+    });
 }
 
 export async function findProfile(session: AppSession): Promise<ProfileRow> {

@@ -44,6 +44,7 @@ import { classLabContract } from './school/class-lab.ts';
 import { applicationsContract } from './applications.ts';
 import { compareContract } from './compare.ts';
 import { masksContract } from './between/masks.ts';
+import { moveContract } from './move.ts';
 
 export const contract = {
   ...alertsContract,
@@ -53,6 +54,7 @@ export const contract = {
   ...auditContract,
   ...backupsContract,
   ...teamContract,
+  ...moveContract,
   ...timelineContract,
   ...cacheAdviceContract,
   ...applicationsContract,

@@ -182,7 +182,7 @@ export interface LeaseHolder {
 export interface LeaseView {
   readonly area: LeaseArea;
   /** The lease `change` is for changing servers, `content` for rewriting or copying their data, and `watch` for running the profiler. */
-  readonly scope: 'change' | 'content' | 'watch';
+  readonly scope: 'change' | 'content' | 'watch' | 'move';
   readonly holder: LeaseHolder;
   /** The fencing token, which is higher than that of every earlier holder. */
   readonly fence: string;

@@ -163,6 +163,12 @@ export interface Plan {
   readonly effect: RunbookInfo['effect'];
   /** It writes to the servers of another connection. `effect`, and all that is guarded by it, is about its own. */
   readonly writesElsewhere?: true;
+  /** The other connections that it changes. If one is production, the run is confirmed as a change of production. */
+  readonly alsoChanges?: readonly {
+    readonly profileId: string;
+    readonly isProduction: boolean;
+    readonly asksApproval: boolean;
+  }[];
   /** What must be typed on a production profile, and passed as --confirm: the profile's name. */
   readonly target: string;
   /** The Redis database that the plan acts on; `all` where it acts on whole servers. Absent: it is not about Redis. */

@@ -32,6 +32,8 @@ export const PRINTED_COMMANDS = {
   manual: [],
   'masks schema': [],
   'masks suggest': ['out', 'profile'],
+  'move follow': ['profile'],
+  'move status': ['profile'],
   operations: ['profile'],
   plan: ['profile'],
   'pool-settings': ['pool-size'],

@@ -16,7 +16,7 @@ import { waitFor } from '../fixtures/wait-for.ts';
 import { openBank, violations, type Bank } from './load/bank.ts';
 import { injectFault, recover } from './load/faults.ts';
 import { drawLimits, seededRandom, type ProofOptions, type ProofResult } from './proof.ts';
-import { toBsonTimestamp } from '../../main/backup/mongo/oplog/find-entry.ts';
+import { toBsonTimestamp } from '../../main/servers/mongo/oplog/find-entry.ts';
 
 interface World {
   readonly set: MongoSetHandle;

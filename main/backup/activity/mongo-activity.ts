@@ -9,9 +9,9 @@ import {
   findUnreplayableOperation,
   type CatalogueChange,
   type OplogWrite,
-} from '../mongo/oplog/model/decode.ts';
-import type { OplogEntry } from '../mongo/oplog/model/oplog-entry.ts';
-import { originOf, type OplogOrigin } from '../mongo/oplog/model/transactions.ts';
+} from '../../servers/mongo/oplog/decode.ts';
+import type { OplogEntry } from '../../servers/mongo/oplog/oplog-entry.ts';
+import { originOf, type OplogOrigin } from '../../servers/mongo/oplog/transactions.ts';
 import { RESTORE_ID_LENGTH } from '../mongo/in-place/restore-names.ts';
 import { WriteActivityRecorder } from './recorder.ts';
 import type { CollectionSwap, OplogSliceHeader, UnreplayableCommands } from '../../../shared/model/coverage.ts';

@@ -6,7 +6,7 @@ import type { TimelineDatabaseKind } from '../../../shared/model/timeline.ts';
 import type { ReplayContext } from '../context.ts';
 import { planRedisRevertHistory } from '../recovery/revert-history.ts';
 import type { ReplicatedCommand } from '../redis/decoder/command-reader.ts';
-import type { KeyWrite } from '../redis/decoder/commands.ts';
+import type { KeyWrite } from '../../servers/redis/replication/commands.ts';
 import type { RdbEntry } from '../redis/rdb/rdb-reader.ts';
 import { readRdbInPortions } from '../redis/values/read-keys.ts';
 import { rulesIn, type PlannedLedger } from '../revert/ledger/request-ledgers.ts';

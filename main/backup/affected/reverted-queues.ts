@@ -14,7 +14,7 @@ import { groupSampledKeys, KeySampler, type SampledKeys } from '../../inventory/
 import { memberWith, queuesAmong, roleInQueue, type Queue } from '../../inventory/queues.ts';
 import type { ReplayContext } from '../context.ts';
 import { readReplicatedCommands, type ReplicatedCommand } from '../redis/decoder/command-reader.ts';
-import type { KeyWrite } from '../redis/decoder/commands.ts';
+import type { KeyWrite } from '../../servers/redis/replication/commands.ts';
 import { readRdbSourceServer } from '../redis/replay/history.ts';
 import { allItems, splitList } from '../revert/lazy-list.ts';
 import { mergeRevertBatch, type RevertChangeSet, type RevertSubject } from '../revert/merge.ts';

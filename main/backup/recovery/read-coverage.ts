@@ -38,7 +38,7 @@ export async function withOplogRolloverCheck(
   if (mongo === null || coverage.spans.length === 0) return coverage;
   // They load the driver.
   const [{ oldestOplogEntry }, { locateOplogBranch }] = await Promise.all([
-    import('../mongo/oplog/find-entry.ts'),
+    import('../../servers/mongo/oplog/find-entry.ts'),
     import('../mongo/oplog/lineage.ts'),
   ]);
   const { spans } = coverage;

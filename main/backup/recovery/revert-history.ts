@@ -7,7 +7,7 @@ import type { RedisPitrCoverage } from '../../../shared/model/redis-coverage.ts'
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { afterTransientError } from '../../servers/mongo/transient-errors.ts';
 import { isContinuousBackupOn } from '../continuous/heartbeat.ts';
-import { canReadOplog, oldestOplogEntry } from '../mongo/oplog/find-entry.ts';
+import { canReadOplog, oldestOplogEntry } from '../../servers/mongo/oplog/find-entry.ts';
 import { openOplogSlice, type PlannedOplogSlice } from '../mongo/oplog/open-slice.ts';
 import { readPartialMongoCoverage, withOplogRolloverCheck } from './read-coverage.ts';
 import { readRedisPitrCoverage } from '../redis/stream/read-stream.ts';

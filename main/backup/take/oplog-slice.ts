@@ -10,7 +10,7 @@ import {
   type MongoBackupSource,
   dumpSourceWithFailover,
 } from '../mongo/copy/backup-source.ts';
-import { OplogGap, OPLOG_FOLDER, dumpOplog } from '../mongo/oplog/dump-oplog.ts';
+import { OPLOG_FOLDER, dumpOplog } from '../mongo/oplog/dump-oplog.ts';
 import type { SavedOplogHistory } from '../mongo/oplog/lineage.ts';
 import { findNextOplogSliceRange, type OplogSliceRange } from '../mongo/oplog/slice-range.ts';
 import { pitrBaseBackups, readOplogSlices } from '../recovery/read-coverage.ts';
@@ -18,6 +18,7 @@ import type { OplogSliceManifest, ManifestFileEntry } from '../set/manifest.ts';
 import { withWorkerPool } from '../workers/worker-pool.ts';
 import { type NewBackupPlanData, ignoreObjectLockError, openBackupPart } from './new-set.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';
+import { OplogGap } from '../../servers/mongo/oplog/read-oplog.ts';
 
 export const OPLOG_PART = journalKey<OplogSlicePart>('oplog');
 

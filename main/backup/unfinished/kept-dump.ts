@@ -16,7 +16,12 @@ import { afterTransientError } from '../../servers/mongo/transient-errors.ts';
 import type { ServerDocumentCount, ManifestFileEntry } from '../set/manifest.ts';
 import type { BackupJournalLineContents, BackupJournalWriter } from './journal.ts';
 import type { ResumableMongoJournal } from './take-over.ts';
-import { formatClusterTime, canReadOplog, findOplogEntry, toBsonTimestamp } from '../mongo/oplog/find-entry.ts';
+import {
+  formatClusterTime,
+  canReadOplog,
+  findOplogEntry,
+  toBsonTimestamp,
+} from '../../servers/mongo/oplog/find-entry.ts';
 import { retry } from '../../../shared/errors/retry.ts';
 
 export function appendDumpCheckpoint(

@@ -169,7 +169,9 @@ function withoutSeriesIndex(collection: ListedCollection): ListedCollection {
   return { ...collection, indexes: collection.indexes.filter(({ name }) => name !== `${metaField}_1_${timeField}_1`) };
 }
 
-function definitionDifferences([here, other]: Pair): readonly (DifferenceDetails & { what: keyof typeof UNITS })[] {
+export function definitionDifferences([here, other]: Pair): readonly (DifferenceDetails & {
+  what: keyof typeof UNITS;
+})[] {
   const described = (what: keyof typeof UNITS, name: string | null, a?: Document, b?: Document) => ({
     what,
     name,

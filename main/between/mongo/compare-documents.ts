@@ -15,7 +15,7 @@ import { formatMongosh, formatMongoshIndented } from '../../servers/mongo/values
 import { compareDocumentIds, requireDocumentId } from '../../servers/mongo/raw/id-order.ts';
 import { differenceKindOf, type CompareOptions, type Part } from '../findings.ts';
 import { onMongoOf, type Side } from '../side.ts';
-import type { Reread, Suspects } from '../suspects.ts';
+import type { Repairs, Reread, Suspects } from '../suspects.ts';
 import { type DocumentsBatch, readFound, readInIdOrder } from './read-documents.ts';
 import { canonicalDocument, differentFields } from './same-document.ts';
 
@@ -142,17 +142,46 @@ export async function compareDocuments(options: ComparedCollection): Promise<num
     const subject = { id, bytes: Math.max(here?.length ?? 0, other?.length ?? 0), isOfOther: !here };
     suspects.add(reread, subject, id.bytes.length, [fingerprintOf(here), fingerprintOf(other)]);
   };
+  const onDifferent: OnDifferent = (here, other) => {
+    if (!here || !other || !isSameContent(options, here, other)) suspect(here, other);
+  };
+  return walkById({ pair, filter, signal }, onDifferent, countAndMakeRoom(options));
+}
+
+/** Hands the _id of each document whose bytes differ to `repairs` at once. The _id is only lent. */
+export async function findDifferentDocuments(
+  pair: ComparedCollection['pair'],
+  repairs: Repairs<RawBsonField>,
+  signal: AbortSignal,
+): Promise<void> {
+  let compared = 0;
+  const onDifferent: OnDifferent = (...both) => {
+    for (const document of both) if (document) repairs.add(requireDocumentId(document));
+  };
+  await walkById({ pair, filter: undefined, signal }, onDifferent, (documents) => {
+    repairs.onCompared((compared += documents));
+    return repairs.makeRoom();
+  });
+}
+
+/** A side that lacks the _id has no document. */
+type OnDifferent = (here: Buffer | undefined, other: Buffer | undefined) => void;
+
+function walkById(
+  { pair, filter, signal }: Pick<ComparedCollection, 'pair' | 'filter' | 'signal'>,
+  onDifferent: OnDifferent,
+  onBatch: (documents: number) => Promise<void>,
+): Promise<number> {
   const step = (here: Buffer | undefined, other: Buffer | undefined) => {
     if (here && other && here.equals(other)) return 'both';
     const order = here && other ? compareDocumentIds(requireDocumentId(here), requireDocumentId(other)) : here ? -1 : 1;
-    if (order !== 0) suspect(order < 0 ? here : undefined, order < 0 ? undefined : other);
-    else if (!isSameContent(options, here!, other!)) suspect(here, other);
+    onDifferent(order <= 0 ? here : undefined, order >= 0 ? other : undefined);
     return order < 0 ? 'here' : order > 0 ? 'other' : 'both';
   };
   const cursors = pair.map(
     ({ side, collection }) => new Cursor(side, readInIdOrder(side.mongo!.client(), collection, { filter }, signal)),
   );
-  return walkSideBySide(cursors, step, countAndMakeRoom(options));
+  return walkSideBySide(cursors, step, onBatch);
 }
 
 function isSameContent({ fieldOrder, findings }: CompareOptions, here: Buffer, other: Buffer): boolean {

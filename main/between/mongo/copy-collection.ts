@@ -20,15 +20,14 @@ import { readSearchIndexSpecs } from '../../servers/mongo/collections/search-ind
 import { insertRawDocuments } from '../../servers/mongo/raw/insert-raw.ts';
 import { DUPLICATE_KEY, refusalName, sendWrites } from '../../servers/mongo/raw/write-commands.ts';
 import { afterElection, afterTransientError } from '../../servers/mongo/transient-errors.ts';
-import type { RunContext } from '../../backup/context.ts';
 import { buildIndexes, type IndexBuildFailures } from '../../servers/mongo/collections/build-indexes.ts';
 import { createCollection, dropCollection } from '../../servers/mongo/collections/create-and-drop.ts';
 import type { CollectionMasks, CopySource } from '../masks/masker.ts';
-import { onMongoOf } from '../side.ts';
+import { onMongoOf, type CopyContext } from '../side.ts';
 import { idDocumentOf, readFound, readInIdOrder, type DocumentsBatch } from './read-documents.ts';
 
 export interface CopyCollectionOptions {
-  readonly context: RunContext;
+  readonly context: CopyContext;
   readonly source: CopySource;
   readonly from: Namespace;
   /** Whatever has this name is the run's own, or may be dropped. */
@@ -62,6 +61,8 @@ interface Checkpoint extends Tally {
 const BATCHES_AT_ONCE = 3;
 const CHECKPOINT_EVERY_MS = 1000;
 
+export const copyPositionKey = (from: Namespace) => journalKey<Checkpoint | null>(`copying ${namespaceOf(from)}`);
+
 export async function readSourceCollection(
   source: CopySource,
   at: Namespace,
@@ -83,7 +84,7 @@ async function copyOnce(options: CopyCollectionOptions): Promise<CopiedCollectio
   const found = await readSourceCollection(source, from, signal);
   const uuids = async (): Promise<string> =>
     `${found.storedUuid} ${(await readCollectionsByName(client, to.database, to.name)).get(to.name)?.uuid}`;
-  const key = journalKey<Checkpoint>(`copying ${namespaceOf(from)}`);
+  const key = copyPositionKey(from);
   const saved = context.recorded(key);
   const checkpoint = saved && saved.uuids === (await uuids()) ? saved : undefined;
   if (!checkpoint) {
@@ -141,7 +142,7 @@ async function* masked(
 }
 
 /** MongoDB 8.3 builds 2dsphere indexes in a version that older servers refuse. Without a version, a server takes its own. */
-function forAnyVersion(spec: Document): Document {
+export function forAnyVersion(spec: Document): Document {
   const { '2dsphereIndexVersion': version, ...rest } = spec;
   return Number(version) > 3 ? rest : spec;
 }

@@ -23,9 +23,9 @@ import {
   redisKindOfRdbType,
 } from '../../backup/redis-data.ts';
 import { monotonicClock } from '../../kit/system-clock.ts';
-import { differenceKindOf, type CompareOptions, type Part } from '../findings.ts';
+import { differenceKindOf, Findings, type CompareOptions, type Part } from '../findings.ts';
 import type { Side } from '../side.ts';
-import { Suspects, type Reread } from '../suspects.ts';
+import { Suspects, type Repairs, type Reread, type SuspectList } from '../suspects.ts';
 import {
   chosenDatabases,
   keyPatternsOf,
@@ -35,6 +35,8 @@ import {
 } from './choose-keys.ts';
 import { describeKeys, differingAspect, keyFingerprint, readLargeValue, type ComparedKey } from './same-key.ts';
 
+/** Redis 6 tells only the time that a key has left, so its expiry is known no better than a round trip. */
+export const SAME_EXPIRY_MS = 1000;
 const MAX_FAMILIES = 200;
 const NODES_AT_ONCE = 3;
 const SHOWN_NAME_BYTES = 4096;
@@ -73,10 +75,23 @@ export async function compareKeys(here: Side, other: Side, options: Options): Pr
   if (covers === 'part') findings.unread('Redis', errorPart('between.slots-moved'), 'redis');
 }
 
+/** Hands each key that differs to `repairs` at once, and does not wait for it to settle. */
+export function findDifferentKeys(
+  walks: readonly KeyWalk[],
+  database: number,
+  repairs: Repairs<Buffer>,
+  signal: AbortSignal,
+): Promise<void> {
+  const findings = new Findings(0, repairs.onCompared);
+  const options = { findings, signal, expiryWithinMs: SAME_EXPIRY_MS, settleMs: 0, fieldOrder: true };
+  const suspects = { add: (_reread: unknown, key: Buffer) => repairs.add(key), makeRoom: repairs.makeRoom };
+  return compareDatabase(walks, [database, database], suspects, () => true, [], options);
+}
+
 async function compareDatabase(
   sides: readonly (KeyWalk | null)[],
   databases: DatabasePair,
-  suspects: Suspects,
+  suspects: SuspectList<Buffer>,
   isChosen: (key: Buffer) => boolean,
   formats: readonly KeptValueFormat[],
   { findings, expiryWithinMs, skipsExtra, registrations, signal }: Options,

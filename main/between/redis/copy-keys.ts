@@ -11,7 +11,7 @@ import { unknownIf } from '../../kit/evidence.ts';
 import { trackBufferBytesForGc } from '../../kit/garbage.ts';
 import { walkingKeys, type KeyWalk } from '../../servers/redis/bulk/key-walk.ts';
 import { KeyWriter, writingKeys } from '../../servers/redis/bulk/key-writer.ts';
-import type { KeyWrites, StreamedValue } from '../../servers/redis/bulk/key-writes.ts';
+import type { KeyWrites } from '../../servers/redis/bulk/key-writes.ts';
 import { batchesBySize, type LargeStoredKey } from '../../servers/redis/bulk/node-reader.ts';
 import {
   countRemoved,
@@ -20,25 +20,17 @@ import {
   type OnWritten,
   type RefusedKeyCount,
 } from '../../servers/redis/bulk/refused-keys.ts';
-import { readTargetRdbFormat } from '../../servers/redis/bulk/write-limits.ts';
-import { decodeDumpPayload, DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../servers/redis/rdb/restore-payload.ts';
-import type { RedisAccess } from '../../servers/redis/redis-access.ts';
+import { decodeDumpPayload } from '../../servers/redis/rdb/restore-payload.ts';
 import { isCommandRefused } from '../../servers/redis/errors.ts';
-import type { RunContext } from '../../backup/context.ts';
-import {
-  HeldQueues,
-  mayHoldJobs,
-  redisKindOfRdbType,
-  valueParts,
-  versionOfDumpedType,
-} from '../../backup/redis-data.ts';
+import { HeldQueues, mayHoldJobs, redisKindOfRdbType } from '../../backup/redis-data.ts';
 import type { CopySource } from '../masks/masker.ts';
 import { MOST_MASKED_VALUE_BYTES } from '../masks/read-all.ts';
-import type { Side } from '../side.ts';
+import type { CopyContext, Side } from '../side.ts';
 import { findChosenKeys, keysMatching, type DatabasePair } from './choose-keys.ts';
+import { copyLargeKey } from './copy-named-keys.ts';
 
 export interface KeysCopy {
-  readonly context: RunContext;
+  readonly context: CopyContext;
   readonly source: CopySource;
   readonly databases: readonly DatabasePair[];
   readonly patterns: readonly string[];
@@ -155,10 +147,10 @@ async function copyFrom(start: Checkpoint, copying: Copying): Promise<CopiedKeys
         const [key, stored, onResult] = [keys[index]!, values[nth], areThere?.[index] ? onReplaced : onAdded];
         if (isLarge && holds && (await walk.readLarge(from, key, isLargeList))) last.push([pair, Buffer.from(key)]);
         else if (isLarge)
-          await writes.restoreLarge(
+          await copyLargeKey(
+            { reader: walk, writes },
+            { key, database: from },
             { key: names[index]!, database, replaces },
-            (use) =>
-              walk.readLarge(from, key, async (large) => use(large && (await streamedValueOf(large, walk.redis)))),
             onResult,
           );
         if (!stored) continue;
@@ -221,23 +213,6 @@ async function isLargeList(large: LargeStoredKey | null): Promise<boolean> {
   let type: number | undefined;
   for await (const part of large?.parts ?? []) type ??= part[0];
   return type !== undefined && mayHoldJobs(type);
-}
-
-/** A payload tells its version only at its end, so the server's own stands for it. */
-async function streamedValueOf(
-  { bytes, parts, expiresAtMs }: LargeStoredKey,
-  source: RedisAccess,
-): Promise<StreamedValue> {
-  const rest = parts[Symbol.asyncIterator]();
-  const first: Buffer = (await rest.next()).value;
-  const type = first[0]!;
-  return {
-    type,
-    rdbVersion: (await readTargetRdbFormat(source))?.rdbVersion ?? versionOfDumpedType(type),
-    expiresAtMs,
-    bytes: bytes - DUMP_PAYLOAD_OVERHEAD_BYTES,
-    parts: valueParts(first.subarray(1), rest, bytes),
-  };
 }
 
 /**

@@ -10,6 +10,7 @@ import { appError } from '../../kit/app-error.ts';
 import { routeToWorkers } from '../workers/route.ts';
 import type { Services } from '../feature.ts';
 import { createOpenRequests, type OpenRequestsServices } from './open-requests.ts';
+import { profileThatApproves } from '../../../shared/weakened-rules.ts';
 
 export type ApprovalsServices = OpenRequestsServices &
   Services<'operator' | 'audit' | 'library' | 'runbooks' | 'workers'>;
@@ -31,7 +32,7 @@ export function approvalsHandlers(engine: ApprovalsServices): Handlers<typeof ap
     if (plan.hash !== planHash) {
       throw appError('conflict', 'approvals.servers-no-longer-they-were');
     }
-    return { plan, profile: fleet.profile(profileId), texts: library.info(runbookId).texts };
+    return { plan, profile: profileThatApproves(plan, fleet.profile), texts: library.info(runbookId).texts };
   }
 
   return routeToWorkers<Handlers<typeof approvalsContract>>(engine, {

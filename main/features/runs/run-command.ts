@@ -27,6 +27,7 @@ import { addWorkerLocationOptions, runLocallyOrOnWorker, type WorkerLocationOpti
 import { marsadCommand } from '../../../shared/writers/marsad-command.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import { changesOtherProduction } from '../../../shared/model/runs/connections.ts';
 
 const t = terminalWords(en, ar);
 
@@ -121,7 +122,9 @@ async function start(
   const { app, signal } = session;
   const dryRun = options.dryRun ?? false;
   let approval = options.approval === undefined ? null : await readApproval(options.approval);
-  const confirmed = await promptChangeConfirmation(session, chosen, dryRun ? 'read' : plan.effect, options);
+  const environment = changesOtherProduction(plan) ? 'production' : chosen.profile.environment;
+  const strictest = { ...chosen, profile: { ...chosen.profile, environment } };
+  const confirmed = await promptChangeConfirmation(session, strictest, dryRun ? 'read' : plan.effect, options);
   if (waitMs !== null && plan.needsApproval && !dryRun) {
     approval = await (await loadWaiting()).waitForApproval(session, plan, confirmed.reason, waitMs);
     // The connection may have become read-only again meanwhile.

@@ -30,7 +30,7 @@ import {
   type RunExecutionContext,
 } from './step-context.ts';
 import { recordTarget } from './recovery/changes-since.ts';
-import { runChecks, runStep, isUndecidedActError } from './steps.ts';
+import { hasRunCommitted, runChecks, runStep, isUndecidedActError } from './steps.ts';
 import { appError, errorPart, errorWording, localiseError } from '../../kit/app-error.ts';
 import { judgeRun } from '../../../shared/model/runs/verdict.ts';
 import { startOutageWatch, type OutageWatch } from './outage/outage-watch.ts';
@@ -124,6 +124,8 @@ async function runChecked(
     const error = outages.interruption() ?? runFailureCause(execution, thrown);
     const interrupted = interruptionOf(execution, outages, running, error);
     if (interrupted !== null) return interrupted;
+    if (await hasRunCommitted(execution.steps, view.record(), execution.observer))
+      return { status: 'interrupted', error: error.toData() };
     harm.close(); // the harm check must not report the rollback's own changes
     if (running !== null) await writeFailure(execution, running, cancelled).catch(execution.report);
     for (const step of overlapping) await writeFailure(execution, step, true).catch(execution.report);

@@ -2,7 +2,7 @@
 
 import { hostname } from 'node:os';
 import type { AppError } from '../../../shared/errors.ts';
-import type { LeasedRun, OpenLeasedRun, LeaseTarget } from '../lease/lease.ts';
+import type { LeasedRun, LeaseName, OpenLeasedRun, LeaseTarget } from '../lease/lease.ts';
 import type { LeaseArea, LeaseHolder } from '../../../shared/contract/runs.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { Fleet } from '../../fleet/fleet.ts';
@@ -18,7 +18,7 @@ export interface CrossConnectionAccess {
   saved(profileId: string): Promise<Profile | null>;
   /** Connects with the passwords that are known. The result only reads. Throws `not_found`, and `denied` if a password is missing. */
   read(profileId: string, signal: AbortSignal): Promise<LeaseTarget & { readonly isReadOnly: boolean }>;
-  /** Takes the leases that a restore takes. It checks no rule but read-only: production and approvals are the caller's concern. */
+  /** Takes leases there, by default those of a restore. It checks no rule but read-only: production and approvals are the caller's concern. */
   hold(request: HoldOtherRequest): Promise<LeasedRun>;
   /** Sends nothing to the connection's servers. Throws `not_found`. */
   openStores(profileId: string): Promise<OtherStores>;
@@ -27,6 +27,9 @@ export interface CrossConnectionAccess {
 interface HoldOtherRequest extends Pick<LeaseHolder, 'operator' | 'runId' | 'runbookId'> {
   readonly profileId: string;
   readonly areas: readonly LeaseArea[];
+  readonly scopes?: readonly LeaseName['scope'][];
+  readonly isAllowed?: boolean;
+  hasEnded?(holder: LeaseHolder): Promise<boolean>;
   readonly signal: AbortSignal;
   onLost(error: AppError): void;
 }
@@ -51,14 +54,14 @@ export function createCrossConnectionAccess({
       return { ...(await contextOf(profileId, signal)), isReadOnly: session.isReadOnly() };
     },
     openStores: async (profileId) => ({ ...(await fleet.storesOnly.open(profileId)), ...dataSettingsOf(profileId) }),
-    hold: ({ profileId, areas, signal, onLost, ...run }) =>
+    hold: ({ profileId, areas, scopes = ['change', 'content'], isAllowed = false, hasEnded, signal, onLost, ...run }) =>
       openRun({
         profileId,
-        names: areas.flatMap((area) =>
-          (['change', 'content'] as const).map((scope) => ({ area, scope, writes: true })),
-        ),
+        names: areas.flatMap((area) => scopes.map((scope) => ({ area, scope, writes: true }))),
         holder: { ...run, host: hostname(), pid: process.pid },
         mayWrite: true,
+        isAllowed,
+        ...(hasEnded && { hasEnded }),
         takeOver: null,
         signal,
         onLost,

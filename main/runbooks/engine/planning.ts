@@ -32,6 +32,7 @@ import { refuseIgnoredParameters } from '../../steps/ignored-parameters.ts';
 import { liveWarning, generalWarning, lossWarning } from '../../steps/make-steps.ts';
 import { requireTrusted } from './team/take-over.ts';
 import { loadRun } from './records/load-run.ts';
+import type { Profile } from '../../../shared/model/profile.ts';
 
 interface PlannedRun {
   readonly plan: Plan;
@@ -152,6 +153,12 @@ async function planRun(
   ]);
   const isBlocked = [...readings.values()].some((reading) => !reading.ok);
   const ofWarnings = isBlocked ? [] : tooManyWarningsCheck(runbook, parameters, warnings);
+  const asksApproval = (of: Profile): boolean => options.needsApproval?.(of, runbook) ?? runbook.asksApproval;
+  const alsoChanges = draft.alsoChanges?.map((other) => ({
+    profileId: other.id,
+    isProduction: other.environment === 'production',
+    asksApproval: asksApproval(other),
+  }));
   const contents = {
     runbookId: runbook.id,
     profileId: profile.id,
@@ -161,6 +168,7 @@ async function planRun(
     effect: draft.onlyAdds === true ? ('write' as const) : runbook.effect,
     ...(runbook.onlyWatches?.(data) && { onlyWatches: true as const }),
     ...(draft.writesElsewhere && { writesElsewhere: true as const }),
+    ...(alsoChanges && { alsoChanges }),
     target: profile.name,
     ...databaseOfPlan(runbook, data, profile),
     changes: draft.changes,
@@ -168,7 +176,7 @@ async function planRun(
     ...warnings,
     wayBack: draft.wayBack,
     ...(draft.next !== undefined && draft.next.length > 0 && { next: draft.next }),
-    needsApproval: options.needsApproval?.(profile, runbook) ?? runbook.asksApproval,
+    needsApproval: [profile, ...(draft.alsoChanges ?? [])].some(asksApproval),
     from,
     blocked: isBlocked || ofWarnings.length > 0,
   };

@@ -23,6 +23,7 @@ import type { MaskFiles } from '../../kit/settings/mask-files.ts';
 import type { Recollection } from '../../fleet/diagnosis/recollection.ts';
 import type { DatabaseKind } from '../../../shared/backups/annotations.ts';
 import type { InverseRun } from '../../../shared/model/runs/undo.ts';
+import type { MoveFiles } from '../../between/move/move-files.ts';
 
 /** What only the class lab can do in place of a person: change how servers and applications are set up, and start new ones. */
 export interface LabControl {
@@ -60,6 +61,13 @@ export interface RunbookContext extends JobContext {
   readonly imports?: DataImportFileStore;
   /** The rules and keys of all connections' masks. Absent in an engine without a settings folder. */
   readonly masks?: MaskFiles;
+  /** The moves that this machine has begun. Absent in an engine without a data folder. */
+  openMoves?(): Promise<MoveFiles>;
+  /** Absent in an engine that has no features. */
+  readonly continuousBackup?: {
+    isOn(profileId: string): Promise<boolean>;
+    turnOn(profileId: string): Promise<unknown>;
+  };
   /** A secret of the profile: it belongs in no plan, record or text. */
   readonly cloudflareToken?: () => Promise<string | undefined>;
   /** The Redis password that runs without a person take from `schedule.env`. It belongs in no plan, record or text. */

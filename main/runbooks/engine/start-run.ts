@@ -21,6 +21,7 @@ import { appError, errorPart } from '../../kit/app-error.ts';
 import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { parametersForAudit, statesOfPlan } from './audit/rows.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
+import { changesOtherProduction } from '../../../shared/model/runs/connections.ts';
 
 /** The parts of the engine that work together when a run starts, ends or resumes. */
 export interface RunbookEngineParts {
@@ -72,6 +73,10 @@ async function confirmPlan(
   const before = planner.remembered(request.planHash)?.plan;
   const { plan, data } = await planner.plan(runbook, { ...context, isConfirmed: true }, { parameters, from });
   requireSamePlan(request.planHash, plan, before, runbook);
+  if (!dryRun && changesOtherProduction(plan)) {
+    requireTypedName(request.confirmation, context.profile.name, runbook.id);
+    requireAuditReason(request.reason, runbook.effect, true);
+  }
   const approval = plan.needsApproval && !dryRun ? await approvalOf(options, plan, request) : null;
   const approvedBy = approval?.approvedBy ?? null;
   const entry = {

@@ -34,6 +34,7 @@ import type { StepOutcome } from '../../steps/step.ts';
 import type { JournalEvent } from './records/journal.ts';
 import { retry, waitUntil, mayPass } from '../../../shared/errors/retry.ts';
 import { waitForChecksMs } from './plan/passing-checks.ts';
+import { discardAs } from '../../../shared/errors/discard.ts';
 
 export async function runStep(execution: RunExecutionContext, step: Step): Promise<void> {
   // The first try of an act may itself have made its condition false, and left the rest undone.
@@ -236,6 +237,17 @@ export function completionOfBegunAct(
   seen: StepCompletionVerdict,
 ): StepCompletionVerdict {
   return seen === 'done' && step.repeatsIfInterrupted && unreturned.includes(step.id) ? 'not-done' : seen;
+}
+
+/** A commit that cannot be read counts as made, because to clean up after one would do the greater harm. */
+export async function hasRunCommitted(
+  steps: readonly Step[],
+  { begun }: RunRecord,
+  context: RunbookContext,
+): Promise<boolean> {
+  const acts = steps.flatMap((step) => (step.kind === 'act' && begun.includes(step.id) ? step : []));
+  const answers = acts.map(async (act) => act.hasCommitted?.(context).catch(discardAs('unknown', true)));
+  return (await Promise.all(answers)).includes(true);
 }
 
 const OBSERVE_TRIES = 100;

@@ -66,7 +66,20 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
       const needs = needsOf(runbook, data);
       const own = dryRun ? [] : (needs.locks ?? []);
       const unlock = await lock([...targets, ...own, ...(isKnownRun ? [`run.${runId}`] : [])], runId, onLost);
+      const others: LeasedRun[] = [];
+      const closeOthers = () => Promise.all(others.map((other) => other.close()));
       try {
+        const run = { runId, runbookId: runbook.id, operator };
+        for (const otherId of dryRun ? [] : (needs.leasedConnections ?? [])) {
+          const { signal } = controller;
+          const [areas, scopes] = [names.map(({ area }) => area), names.map(({ scope }) => scope)];
+          const { mongo } = await session.otherConnections!.read(otherId, signal);
+          // A lease has to know of a write block.
+          if (areas.includes('mongo')) await mongo?.read();
+          const hasEnded = (holder: LeaseHolder) => hasRunEnded(options, holder);
+          const request = { ...run, profileId: otherId, areas, scopes, isAllowed: true, hasEnded, signal, onLost };
+          others.push(await session.otherConnections!.hold(request));
+        }
         const leased = await openRun({
           profileId,
           names,
@@ -80,7 +93,6 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
           onLost,
         });
         const inUse = dryRun ? undefined : noteBackupsInUse(backups, clock);
-        const run = { runId, runbookId: runbook.id, operator };
         const endAnnouncement = dryRun ? undefined : announceDataChange(session, run, runbook, data);
         const opened = {
           ...leased,
@@ -89,11 +101,12 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
           },
         };
         const release = async (): Promise<void> => {
-          await Promise.all([leased.close(), inUse?.release(), endAnnouncement?.()]);
+          await Promise.all([leased.close(), closeOthers(), inUse?.release(), endAnnouncement?.()]);
           await unlock();
         };
         return { opened, controller, release };
       } catch (error) {
+        await closeOthers();
         await unlock();
         throw error;
       }

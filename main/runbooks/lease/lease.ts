@@ -36,6 +36,8 @@ export interface OpenLeasedRunRequest extends LeaseNeeds {
   hasEnded?(holder: LeaseHolder): Promise<boolean>;
   /** False for dry runs: the connections refuse every command that changes a server. */
   readonly mayWrite: boolean;
+  /** A confirmed run has allowed these changes, so it does not matter that the connection is read-only. */
+  readonly isAllowed?: boolean;
   /** The run changes only the collections that it names. It needs no lease if the user may not write one. */
   readonly changesOnlyCollections?: boolean;
   /** Takes the lease from an owner that no longer gives a sign of life. The reason is written into the lease and the audit log. */

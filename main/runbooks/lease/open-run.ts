@@ -53,12 +53,15 @@ async function atMost(work: Promise<void> | undefined): Promise<void> {
 export function createOpenLeasedRun<Context extends LeaseTarget>(
   options: OpenLeasedRunOptions<Context>,
 ): OpenLeasedRun<Context> {
-  const { contextOf, isReadOnly } = options;
   return async (request) => {
     const { profileId, mayWrite, signal } = request;
-    const base = await contextOf(profileId, signal);
+    const isReadOnly = (): boolean => !request.isAllowed && options.isReadOnly(profileId);
+    const base = await options.contextOf(profileId, signal);
+    // A move writes to servers that it has fenced.
+    const passesWriteBlock = request.names.some(({ scope }) => scope === 'move');
+    if (passesWriteBlock) base.mongo?.expectWriteBlock();
     const parts = partsOf(request.names);
-    if (mayWrite && isReadOnly(profileId)) throw readOnlyError(base);
+    if (mayWrite && isReadOnly()) throw readOnlyError(base);
     let connections: Lifetime | undefined;
     const token = randomBytes(9).toString('base64url');
     const taken: Taken[] = [];
@@ -94,7 +97,7 @@ export function createOpenLeasedRun<Context extends LeaseTarget>(
       function assertMayChange(): void {
         if (lifetime.ended) throw appError('cancelled', 'lease.run-ended');
         if (!mayWrite) throw appError('denied', 'lease.run-may-only-read-nothing');
-        if (isReadOnly(profileId)) throw readOnlyError(base);
+        if (isReadOnly()) throw readOnlyError(base);
       }
       /** Called right before a command that changes a server is sent. */
       function permit(area: Part['area']): void {
@@ -111,7 +114,7 @@ export function createOpenLeasedRun<Context extends LeaseTarget>(
         assertMayChange,
         redis: base.redis && redisOf(base.redis, leaseOf('redis'), armed),
         mongo: leaseOf('mongo')?.part.writes
-          ? (base.mongo?.forRun({ lifetime, permit: () => permit('mongo') }) ?? null)
+          ? (base.mongo?.forRun({ lifetime, permit: () => permit('mongo'), passesWriteBlock }) ?? null)
           : base.mongo,
       };
     }

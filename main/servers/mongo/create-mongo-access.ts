@@ -127,7 +127,12 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   let runningTimeoutMs = 0;
 
   /** Opened when first asked for, closed with its owner. */
-  function openedOnce(owner: Lifetime, permit: (database: string) => void, changes?: UnansweredMongoChanges) {
+  function openedOnce(
+    owner: Lifetime,
+    permit: (database: string) => void,
+    changes?: UnansweredMongoChanges,
+    passesWriteBlock?: () => boolean,
+  ) {
     const opened = new Map<string, MongoClient>();
     return (hosts: readonly string[], options: MongoClientOptions): MongoClient => {
       if (owner.ended || own.ended) throw closedError();
@@ -138,7 +143,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
       if (early && hasFoundPrimary(early)) opened.set(nameOf(hosts), early);
       const known = opened.get(nameOf(hosts));
       if (known !== undefined) return known;
-      const client = createGuardedMongoClient(mongoUriForHosts(hosts), options, permit, changes);
+      const client = createGuardedMongoClient(mongoUriForHosts(hosts), options, permit, changes, passesWriteBlock);
       opened.set(nameOf(hosts), client);
       owner.add(() => closeMongoClient(client));
       return client;
@@ -155,9 +160,11 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     if (expectsChecks) openConnectionsForChecks(client);
     return client;
   }
-  const lease = openedOnce(own, (database) => {
+  let expectsWriteBlock = false;
+  const permitLeases = (database: string): void => {
     if (database !== MARSAD_DATABASE) throw readOnlySessionError();
-  });
+  };
+  const lease = openedOnce(own, permitLeases, undefined, () => expectsWriteBlock);
   /** The driver would follow either primary of a split. */
   function writableSeeds(): readonly string[] {
     if (split && !poller.isSideChosen) throw splitError(split);
@@ -187,6 +194,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     hasRead = true;
     lastMembers = reading.members;
     split = reading.summary.split;
+    expectsWriteBlock ||= Object.values(lastMembers).some(({ writeBlock }) => writeBlock);
     collections.readPreference = scanReadPreference(reading);
     const missing = [...reading.summary.missing, ...collections.missing];
     const result = { ...reading, summary: { ...reading.summary, missing } };
@@ -310,9 +318,9 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     }
   }
 
-  function forRun({ lifetime, permit }: MongoRunOptions): MongoAccess {
+  function forRun({ lifetime, permit, passesWriteBlock = false }: MongoRunOptions): MongoAccess {
     // A follower and a direct client may have one and the same address: they are kept apart.
-    const clients = () => openedOnce(lifetime, permit, unanswered);
+    const clients = () => openedOnce(lifetime, permit, unanswered, () => passesWriteBlock);
     const [following, direct, unsigned] = [clients(), clients(), clients()];
     const run: MongoAccess = {
       ...session,
@@ -355,6 +363,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     certificate,
     probeEndpoint,
     leaseClient,
+    expectWriteBlock: () => void (expectsWriteBlock = true),
     connectAhead(writes) {
       expectsChecks ||= writes;
       void connectIfFar(follower);

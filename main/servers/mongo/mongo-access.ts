@@ -57,6 +57,8 @@ export interface MongoAccess {
   probeEndpoint(key: string): ProbeEndpoint;
   /** Follows the primary, and may write to the console's own database only: leases live there. */
   leaseClient(): MongoClient;
+  /** Lets the leases pass setUserWriteBlockMode before a reading has shown it. */
+  expectWriteBlock(): void;
   /** The same servers through clients of a run's own. */
   forRun(options: MongoRunOptions): MongoAccess;
   /** Over a slow link, connects in the background the clients that the start of a run needs. */
@@ -76,6 +78,8 @@ export interface MongoRunOptions {
   readonly lifetime: Lifetime;
   /** Asked in the moment something that changes a server is about to be sent. Throws an AppError where it may not. */
   permit(): void;
+  /** Its writes pass setUserWriteBlockMode also on servers without logins. */
+  readonly passesWriteBlock?: boolean;
 }
 
 const PLACE = 'at ';

@@ -258,10 +258,14 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     const guardOf = (nodeId: string): WriteGuard => (run ? unanswered.guardOf(run, nodeId) : READ_ONLY);
     const name = run === null || run.connectionName === null ? {} : { name: run.connectionName };
     const owner = run === null ? own : run.lifetime;
+    const loginAt = (nodeId: string) => {
+      const usual = login(nodeId);
+      return run?.username ? { ...usual, username: run.username, password: usual.password ?? '' } : usual;
+    };
     const actors = new NodeCommandConnections((place, nodeId) =>
       openNodeConnection(
         place,
-        { ...login(nodeId), ...name, database, clock, minTimeoutMs, safety: guardOf(nodeId) },
+        { ...loginAt(nodeId), ...name, database, clock, minTimeoutMs, safety: guardOf(nodeId) },
         owner,
       ),
     );
@@ -299,7 +303,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     function placeOf(nodeId: string): RedisSocketOptions {
       const place = endpoint(nodeId);
       proxies.requireServer(place);
-      const { username, password: secret, credentials: source, tls: material } = login(nodeId);
+      const { username, password: secret, credentials: source, tls: material } = loginAt(nodeId);
       return {
         ...place,
         tls: material === null ? null : tlsOptionsFor(place.host, material),
@@ -349,6 +353,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
         // `this`, so that a caller who wrapped this access keeps the wrapper.
         return other === database ? this : (siblings.get(other) ?? accessOf(run, other, siblings));
       },
+      asUser: (username) => accessOf({ ...run!, username }),
       forRun: (options) => accessOf(options),
       forPlanning: () =>
         planningRedisAccess({

@@ -260,6 +260,8 @@ export interface RedisAccess {
    * instead of sending SELECT: the commands after a refused SELECT would run in the previous database.
    */
   inDatabase(database: number): RedisAccess;
+  /** Only for runs: the same access, signed in as another user who has the same password. */
+  asUser(username: string): RedisAccess;
   /** The same servers on connections of a run's own. */
   forRun(options: RedisRunOptions): RedisAccess;
   /** For one plan, which only reads. It asks on the session's connections, while those of a run open in the background. */
@@ -273,6 +275,8 @@ export interface RedisRunOptions {
   readonly lifetime: Lifetime;
   /** What the servers call each connection: whoever takes the run's lease over finds them by it, and ends them. */
   readonly connectionName: string | null;
+  /** Takes the place of the profile's user. */
+  readonly username?: string;
   /** Asked in the moment something that changes a server is about to be sent. Throws an AppError where it may not. */
   permit(): void;
   /** Asked on every new connection, once it has its name: rejects where the run's lease is not held. */

@@ -9,6 +9,7 @@ export type ResultScreen =
   | 'servers'
   | 'applications'
   | 'backups'
+  | 'move'
   | 'slots'
   | 'keys'
   | 'clients'

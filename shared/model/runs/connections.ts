@@ -69,3 +69,8 @@ export function connectionsOfRun(parameters: Values, runbook: Described | undefi
 export function secretsOfStores({ backupPassphrase, backupKey, stores }: Secrets): Secrets {
   return { ...(backupPassphrase && { backupPassphrase }), ...(backupKey && { backupKey }), ...(stores && { stores }) };
 }
+
+/** The run is then confirmed with the name of its own connection and a reason, as if that were production. */
+export const changesOtherProduction = (plan: {
+  readonly alsoChanges?: readonly { readonly isProduction: boolean }[];
+}): boolean => plan.alsoChanges?.some(({ isProduction }) => isProduction) ?? false;

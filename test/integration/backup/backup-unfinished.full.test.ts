@@ -16,7 +16,7 @@ import { takeWay } from '../../fixtures/take-way.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { type BenchOptions, type Bench, assertDone, startBench, inStore } from '../../fixtures/bench/start-bench.ts';
 import { consoleAfter, killWhen, startConsoleToKill } from '../killed-console.ts';
-import { toBsonTimestamp } from '../../../main/backup/mongo/oplog/find-entry.ts';
+import { toBsonTimestamp } from '../../../main/servers/mongo/oplog/find-entry.ts';
 import { sentence } from '../../fixtures/sentence.ts';
 
 const DISK_BYTES = 100_000_000;

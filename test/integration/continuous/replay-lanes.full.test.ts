@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Decimal128, Double, Long, ObjectId, Timestamp, type Db, type Document, type MongoClient } from 'mongodb';
 import { setSmallLimits } from '../../../shared/limits.ts';
-import { OplogEntry } from '../../../main/backup/mongo/oplog/model/oplog-entry.ts';
+import { OplogEntry } from '../../../main/servers/mongo/oplog/oplog-entry.ts';
 import { replayOplog, type OplogReplayOptions } from '../../../main/backup/mongo/oplog/replay.ts';
 import { surveyOplog } from '../../../main/backup/mongo/oplog/survey.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';

@@ -12,7 +12,7 @@ import { verifyDocumentCountAt } from '../../../main/backup/mongo/copy/count-doc
 import { type MongoDumpResult, dumpMongo, type DumpMongoOptions } from '../../../main/backup/mongo/copy/dump-mongo.ts';
 import { listCollections } from '../../../main/servers/mongo/collections/list-collections.ts';
 import { requireMajorityCommitTime } from '../../../main/backup/mongo/copy/moment.ts';
-import { formatClusterTime } from '../../../main/backup/mongo/oplog/find-entry.ts';
+import { formatClusterTime } from '../../../main/servers/mongo/oplog/find-entry.ts';
 import { DocumentSplitter } from '../../../main/servers/mongo/raw/split-documents.ts';
 import { WorkerPool } from '../../../main/backup/workers/worker-pool.ts';
 import { createRateLimiter } from '../../../main/backup/workers/pace.ts';

@@ -9,7 +9,7 @@ import { after, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
-import { withReplicationStream } from '../../../main/backup/redis/copy/replication-stream.ts';
+import { withReplicationStream } from '../../../main/servers/redis/replication/replication-stream.ts';
 import {
   createRenewingCredentials,
   type CredentialsProvider,

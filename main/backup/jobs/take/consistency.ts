@@ -5,7 +5,7 @@ import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
 import { backupSourceOf } from '../../mongo/copy/backup-source.ts';
 import { isOplogWindowShort } from '../../mongo/oplog/oplog-window.ts';
 import type { TakeBackupPlanData } from '../../take/plan-data.ts';
-import { canReadOplog } from '../../mongo/oplog/find-entry.ts';
+import { canReadOplog } from '../../../servers/mongo/oplog/find-entry.ts';
 import { findAdminCollections } from '../../mongo/collections/accounts.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import type { MongoAccess } from '../../../servers/mongo/mongo-access.ts';

@@ -7,7 +7,7 @@ import { withCollectionNameFallback } from '../../../servers/mongo/raw/raw-batch
 import type { ListedCollection } from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceToRead } from './read-segments.ts';
 import { isCollectionDropped, isSnapshotRefused } from './snapshots.ts';
-import { toBsonTimestamp } from '../oplog/find-entry.ts';
+import { toBsonTimestamp } from '../../../servers/mongo/oplog/find-entry.ts';
 
 export interface DocumentCountOptions {
   readonly client: MongoClient;

@@ -40,7 +40,7 @@ import {
 } from './moment.ts';
 import { MongoSnapshotReader } from './snapshots.ts';
 import { writeCollectionMetadata } from './write-documents.ts';
-import { formatClusterTime, canReadOplog } from '../oplog/find-entry.ts';
+import { formatClusterTime, canReadOplog } from '../../../servers/mongo/oplog/find-entry.ts';
 import { readSearchIndexSpecs } from '../../../servers/mongo/collections/search-indexes.ts';
 import { mapSideBySide, collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
 import { retry } from '../../../../shared/errors/retry.ts';

@@ -19,7 +19,7 @@ import {
   type CollectionsAtSnapshot,
   type SnapshotTimeOptions,
 } from './moment.ts';
-import { formatClusterTime } from '../oplog/find-entry.ts';
+import { formatClusterTime } from '../../../servers/mongo/oplog/find-entry.ts';
 import type { MongoSnapshotReader } from './snapshots.ts';
 
 type Listed = Pick<CollectionsAtSnapshot, 'databases' | 'collections'>;

@@ -19,7 +19,7 @@ import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
 import { newCollectionSegmentPath } from '../collections/file-names.ts';
 import type { DumpSource, SnapshotReadConcern, MongoSnapshotReader } from './snapshots.ts';
 import { BsonFileWriter, EMPTY_COLLECTION_TOTALS } from './write-documents.ts';
-import { toBsonTimestamp } from '../oplog/find-entry.ts';
+import { toBsonTimestamp } from '../../../servers/mongo/oplog/find-entry.ts';
 
 export interface CollectionSegment extends IdRange, SnapshotReadConcern {
   /** Null if the range is empty. */

@@ -13,7 +13,7 @@ import {
   isTransientMongoError,
   MEMBER_RECONNECT_TIMEOUT_MS,
 } from '../../../servers/mongo/transient-errors.ts';
-import { formatClusterTime } from '../oplog/find-entry.ts';
+import { formatClusterTime } from '../../../servers/mongo/oplog/find-entry.ts';
 import { retry, waitUntil } from '../../../../shared/errors/retry.ts';
 import { monotonicClock } from '../../../kit/system-clock.ts';
 

@@ -10,7 +10,7 @@ import { findStorageNamespace } from '../../../servers/mongo/collections/list-co
 import { namespaceOf, parseNamespace, type Namespace } from '../../../servers/mongo/collections/names.ts';
 import { countStoredDocuments } from '../restore/load-collection.ts';
 import type { CollectionDefinition } from './model/catalogue.ts';
-import type { OplogOperation, OplogWrite } from './model/decode.ts';
+import type { OplogOperation, OplogWrite } from '../../../servers/mongo/oplog/decode.ts';
 import type { CapturedOplogWrite, ReplayedCollection } from './saved-writes.ts';
 
 /** A write without its bytes is enough. */

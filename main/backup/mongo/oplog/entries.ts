@@ -4,7 +4,7 @@ import { clusterTimeParts, compareClusterTimes, type ClusterTime } from '../../.
 import { borrowBackupFile } from '../../set/read-file.ts';
 import { bsonDocumentLength } from '../../../servers/mongo/raw/bson.ts';
 import { DocumentSplitter } from '../../../servers/mongo/raw/split-documents.ts';
-import { OplogEntry } from './model/oplog-entry.ts';
+import { OplogEntry } from '../../../servers/mongo/oplog/oplog-entry.ts';
 import type { OpenOplogSlice } from './open-slice.ts';
 
 /** To await each entry would take longer than to parse it. The bytes of a page last only until the next one is asked for: copy what you keep. */

@@ -19,7 +19,7 @@ import { writeBackupSlice } from '../../continuous/write-slice.ts';
 import { pitrBaseBackups, readOplogSlices } from '../../recovery/read-coverage.ts';
 import { backupSizeBytes, buildOplogSliceHeader } from '../../set/manifest-figures.ts';
 import { withWorkerPool, type WorkerPool } from '../../workers/worker-pool.ts';
-import { dumpOplog, OplogGap } from './dump-oplog.ts';
+import { dumpOplog } from './dump-oplog.ts';
 import { findNextOplogSliceRange, type OplogSliceRange } from './slice-range.ts';
 import { oplogSliceEndLink } from '../../../../shared/backups/branches.ts';
 import type { SavedOplogHistory } from './lineage.ts';
@@ -27,6 +27,7 @@ import { computeOplogCoverage } from '../../../../shared/backups/coverage.ts';
 import { prioritiseSlice } from '../../continuous/turns.ts';
 import type { ErrorId } from '../../../../shared/errors.ts';
 import { isError } from '../../../../shared/errors/kinds.ts';
+import { OplogGap } from '../../../servers/mongo/oplog/read-oplog.ts';
 
 /** The history is read again this often, for what others have added to the store. */
 const LISTING_LASTS_MS = 5 * 60_000;

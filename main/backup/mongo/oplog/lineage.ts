@@ -23,7 +23,7 @@ import {
   oldestOplogEntry,
   OPLOG_NAMESPACE,
   toBsonTimestamp,
-} from './find-entry.ts';
+} from '../../../servers/mongo/oplog/find-entry.ts';
 import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 
 export interface SavedOplogHistory {

@@ -3,8 +3,8 @@
 import type { ClusterTime } from '../../../../shared/backups/moment.ts';
 import type { OplogPages } from './entries.ts';
 import { applyCatalogueEdits, catalogueEdits, type CollectionDefinition } from './model/catalogue.ts';
-import { decodeOplogEntry } from './model/decode.ts';
-import { TransactionAssembler } from './model/transactions.ts';
+import { decodeOplogEntry } from '../../../servers/mongo/oplog/decode.ts';
+import { TransactionAssembler } from '../../../servers/mongo/oplog/transactions.ts';
 
 /** By the namespaces that were given after `after` and are still in use at the last entry. */
 export async function collectionsCreatedAfter(

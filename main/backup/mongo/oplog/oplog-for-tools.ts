@@ -16,7 +16,7 @@ import {
   type CapturedOplogWrite,
   readCapturedOplogWrites,
 } from './saved-writes.ts';
-import { toBsonTimestamp } from './find-entry.ts';
+import { toBsonTimestamp } from '../../../servers/mongo/oplog/find-entry.ts';
 
 export async function* oplogForMongorestore(set: OpenedBackup): AsyncGenerator<Buffer> {
   let [entries, bytes] = [[] as Buffer[], 0];

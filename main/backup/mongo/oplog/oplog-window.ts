@@ -3,7 +3,7 @@
 import { MongoServerError, type MongoClient } from 'mongodb';
 import { clusterTimeToMs } from '../../../../shared/backups/moment.ts';
 import { storageStatsOf } from '../../../servers/mongo/collections/list-collections.ts';
-import { oldestOplogEntry, OPLOG_NAMESPACE } from './find-entry.ts';
+import { oldestOplogEntry, OPLOG_NAMESPACE } from '../../../servers/mongo/oplog/find-entry.ts';
 import { requireLastWrite } from '../../../servers/mongo/majority.ts';
 
 /** The oplog is read every second, so it only has to outlast an election or a short interruption. */

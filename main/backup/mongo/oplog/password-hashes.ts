@@ -1,7 +1,7 @@
 // The oplog records each new password as a write to `admin.system.users`. No replay uses these writes, so an unencrypted slice gets them without the hashes.
 
-import { decodeOplogEntry } from './model/decode.ts';
-import type { OplogEntry } from './model/oplog-entry.ts';
+import { decodeOplogEntry } from '../../../servers/mongo/oplog/decode.ts';
+import type { OplogEntry } from '../../../servers/mongo/oplog/oplog-entry.ts';
 
 /** mongorestore and Marsad load users into a collection of their own before the server adopts them. */
 const USER_NAMESPACES = /^admin\.(system\.users$|tempusers$|marsad_users_)/;

@@ -29,9 +29,9 @@ import {
   type OplogOperation,
   type OplogWrite,
   type UnknownOperation,
-} from './model/decode.ts';
-import type { OplogEntry } from './model/oplog-entry.ts';
-import { transactionPartOf } from './model/transactions.ts';
+} from '../../../servers/mongo/oplog/decode.ts';
+import type { OplogEntry } from '../../../servers/mongo/oplog/oplog-entry.ts';
+import { transactionPartOf } from '../../../servers/mongo/oplog/transactions.ts';
 import {
   ReplayNotResumable,
   isReplayIdempotent,

@@ -2,14 +2,11 @@
 // those of the databases in the backup, so no credentials. Commands are not saved: the collections are listed again at the end of the copy.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MongoServerError } from 'mongodb';
 import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
-import { limits } from '../../../../shared/limits.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { BackupWriteContext } from '../../set/file-writer.ts';
 import type { ManifestFileEntry } from '../../set/manifest.ts';
-import { bsonTimestampOf, buildBsonDocument, eachBsonDocument } from '../../../servers/mongo/raw/bson.ts';
-import { readRawBatches } from '../../../servers/mongo/raw/raw-batches.ts';
+import { bsonTimestampOf, buildBsonDocument } from '../../../servers/mongo/raw/bson.ts';
 import {
   isServerCollection,
   parseNamespace,
@@ -24,13 +21,12 @@ import {
   isTransientMongoError,
   MEMBER_RECONNECT_TIMEOUT_MS,
 } from '../../../servers/mongo/transient-errors.ts';
-import { type CommittedWrite, writesCommittedByEntry } from './committed-writes.ts';
-import { OPLOG_FOLDER, OplogGap } from './dump-oplog.ts';
-import { OPLOG_NAMESPACE, toBsonTimestamp } from './find-entry.ts';
-import { collectionUuidOf } from './model/decode.ts';
-import { OplogEntry } from './model/oplog-entry.ts';
+import { type CommittedWrite, writesCommittedByEntry } from '../../../servers/mongo/oplog/committed-writes.ts';
+import { OPLOG_FOLDER } from './dump-oplog.ts';
+import { collectionUuidOf } from '../../../servers/mongo/oplog/decode.ts';
 import { monotonicClock } from '../../../kit/system-clock.ts';
 import { isExcludedNamespace } from '../../../../shared/backups/stores/exclusion.ts';
+import { OplogGap, readOplog } from '../../../servers/mongo/oplog/read-oplog.ts';
 
 /** The writes between two entries of the oplog. */
 export interface OplogPart {
@@ -62,7 +58,6 @@ export interface OplogCaptureOptions {
 const POLL_MS = 1000;
 /** A backup that is cut reads this much of the oplog again. */
 const PART_MS = 30_000;
-const CAPPED_POSITION_LOST = 136;
 const SAVED_FIELDS = ['op', 'ns', 'ui', 'o', 'o2'];
 
 export class OplogCapture {
@@ -162,8 +157,7 @@ export class OplogCapture {
       try {
         return await this.#readOnce(upTo, signal);
       } catch (error) {
-        this.#isOutrun =
-          error instanceof OplogGap || (error instanceof MongoServerError && error.code === CAPPED_POSITION_LOST);
+        this.#isOutrun = error instanceof OplogGap;
         if (this.#isOutrun) return;
         if (lostAtMs === undefined || before !== this.#position) lostAtMs = performance.now();
         if (!isTransientMongoError(error) || performance.now() - lostAtMs > MEMBER_RECONNECT_TIMEOUT_MS) throw error;
@@ -175,36 +169,18 @@ export class OplogCapture {
 
   async #readOnce(upTo: ClusterTime | null, signal: AbortSignal): Promise<void> {
     const client = this.#options.source.client();
-    const filter = {
-      ts: { $gte: toBsonTimestamp(this.#position), ...(upTo !== null && { $lte: toBsonTimestamp(upTo) }) },
-    };
-    const batches = readRawBatches({
-      client,
-      ...OPLOG_NAMESPACE,
-      level: 'majority',
-      filter,
-      batchSize: limits.oplogBatchEntries,
-      signal,
-    });
-    let isJoined = false;
-    for await (const { array, free } of batches) {
-      const entries: Buffer[] = [];
-      eachBsonDocument(array, (from, to) => entries.push(array.subarray(from, to)));
-      for (const bytes of entries) {
-        const entry = new OplogEntry(bytes);
-        const { at } = entry;
-        // The first entry is the last one that was read before. That proves that none is missing.
-        if (!isJoined && at !== this.#position) throw new OplogGap('outrun');
+    const range = { from: { at: this.#position }, upTo: upTo ?? undefined, level: 'majority' } as const;
+    for await (const { entries } of readOplog({ ...range, client, signal })) {
+      for (const entry of entries) {
+        if (entry.at === this.#position) continue;
         let index = 0;
-        for await (const committed of isJoined ? writesCommittedByEntry(entry, { client, signal }) : []) {
+        for await (const committed of writesCommittedByEntry(entry, { client, signal })) {
           if ((index += 1) <= this.#taken) continue;
           await this.#take(committed);
           this.#taken = index;
         }
-        if (isJoined) [this.#position, this.#taken] = [at, 0];
-        isJoined = true;
+        [this.#position, this.#taken] = [entry.at, 0];
       }
-      free();
       if (this.#taken === 0 && performance.now() - this.#part.begunMs > PART_MS) await this.finishPart();
     }
   }

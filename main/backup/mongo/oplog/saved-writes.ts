@@ -8,8 +8,8 @@ import { readBackupFile } from '../../set/read-file.ts';
 import type { RawBsonField } from '../../../servers/mongo/raw/bson.ts';
 import { compareDocumentIds, requireDocumentId, rangeBoundToId } from '../../../servers/mongo/raw/id-order.ts';
 import { DocumentSplitter } from '../../../servers/mongo/raw/split-documents.ts';
-import { collectionUuidOf, decodeOplogEntry, type OplogWrite } from './model/decode.ts';
-import { OplogEntry } from './model/oplog-entry.ts';
+import { collectionUuidOf, decodeOplogEntry, type OplogWrite } from '../../../servers/mongo/oplog/decode.ts';
+import { OplogEntry } from '../../../servers/mongo/oplog/oplog-entry.ts';
 
 export type ReplayedCollection = CollectionManifest & { readonly replay: CollectionReplay };
 

@@ -8,7 +8,12 @@ import type { AppError } from '../../../../shared/errors.ts';
 import type { MongoBaseBackup, OplogGapReason, OplogLineage, OplogSlice } from '../../../../shared/model/coverage.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { requireMajorityCommitTime } from '../copy/moment.ts';
-import { formatClusterTime, findTransactionBoundary, findOplogEntry, type OpTime } from './find-entry.ts';
+import {
+  formatClusterTime,
+  findTransactionBoundary,
+  findOplogEntry,
+  type OpTime,
+} from '../../../servers/mongo/oplog/find-entry.ts';
 import { readOplogFingerprintAt, locateOplogBranch, type SavedOplogHistory } from './lineage.ts';
 
 export interface OplogSliceRange {

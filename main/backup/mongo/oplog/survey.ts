@@ -7,9 +7,9 @@ import { RESTORES_COLLECTION } from '../../../servers/mongo/own-names.ts';
 import { parseBsonFields, bsonStringField } from '../../../servers/mongo/raw/bson.ts';
 import { isAccountNamespace, parseNamespace } from '../../../servers/mongo/collections/names.ts';
 import { DocumentTally, type CountedOperation, type DocumentCounts } from './document-counts.ts';
-import { decodeOplogEntry, type OplogOperation } from './model/decode.ts';
+import { decodeOplogEntry, type OplogOperation } from '../../../servers/mongo/oplog/decode.ts';
 import type { OplogPages } from './entries.ts';
-import { TransactionAssembler, transactionPartOf } from './model/transactions.ts';
+import { TransactionAssembler, transactionPartOf } from '../../../servers/mongo/oplog/transactions.ts';
 
 /** Both as `database.collection`. */
 export interface CollectionRename {

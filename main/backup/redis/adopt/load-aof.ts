@@ -13,7 +13,7 @@ import { infoFieldsWithPrefix, numericInfoField, parseInfo } from '../../../serv
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { encodeRespCommand, RespErrorReply } from '../../../servers/redis/wire/resp.ts';
 import { toBackupStoreError } from '../../set/errors.ts';
-import { isReplayableCommand, searchCommandOf } from '../decoder/commands.ts';
+import { isReplayableCommand, searchCommandOf } from '../../../servers/redis/replication/commands.ts';
 import { isValkeyRdbVersion } from '../../../servers/redis/rdb/rdb-grammar.ts';
 import { rdbFormatFromInfo } from '../../../servers/redis/bulk/write-limits.ts';
 import type { ShardImportFiles } from './find-shards.ts';

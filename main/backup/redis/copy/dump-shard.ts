@@ -7,7 +7,7 @@ import type { RedisShardManifest, ManifestFileEntry } from '../../set/manifest.t
 import type { RateLimiter } from '../../workers/pace.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
-import { withReplicationStream } from './replication-stream.ts';
+import { withReplicationStream } from '../../../servers/redis/replication/replication-stream.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { isUnseenRdbVersion } from '../../../servers/redis/rdb/rdb-grammar.ts';
 

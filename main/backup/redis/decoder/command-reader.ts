@@ -4,8 +4,14 @@ import type { ShardReplayPlan } from '../../../../shared/model/redis-coverage.ts
 import type { BackupSetCatalogue } from '../../catalogue.ts';
 import type { ReplicationFrame } from '../stream/frames.ts';
 import { readShardStream } from '../stream/read-stream.ts';
-import { ReplicationCommandCursor } from './command-cursor.ts';
-import { commandKeys, commandKind, spellAsMerged, type CommandKeys, type CommandKind } from './commands.ts';
+import { ReplicationCommandCursor } from '../../../servers/redis/replication/command-cursor.ts';
+import {
+  commandKeys,
+  commandKind,
+  spellAsMerged,
+  type CommandKeys,
+  type CommandKind,
+} from '../../../servers/redis/replication/commands.ts';
 import { isTurnOver, nextTurn } from '../../continuous/turns.ts';
 
 export interface ReplicatedCommand extends CommandKeys {

@@ -4,8 +4,8 @@
 import type { SlotRange } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { hashOfBytes } from '../../activity/bulk-detector.ts';
-import { MAX_COMMAND_NAME_BYTES } from './command-cursor.ts';
-import { commandKind, type CommandKind } from './commands.ts';
+import { MAX_COMMAND_NAME_BYTES } from '../../../servers/redis/replication/command-cursor.ts';
+import { commandKind, type CommandKind } from '../../../servers/redis/replication/commands.ts';
 
 const [ARRAY, BULK, LINE_FEED, ZERO, NINE] = [0x2a, 0x24, 0x0a, 0x30, 0x39];
 /** This much of a key tells its family. */

@@ -1,7 +1,7 @@
 // Follows the definitions of a shard through its stream, to find those that the mistake took.
 
 import type { ReplicatedCommand } from '../decoder/command-reader.ts';
-import { searchCommandOf, type KeyWrite } from '../decoder/commands.ts';
+import { searchCommandOf, type KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import { compactionRuleDefinition, definitionBytes, definitionId, type RedisDefinition } from './definition.ts';
 import { librariesInDump, libraryDefinition } from './libraries.ts';
 

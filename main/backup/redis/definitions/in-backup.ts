@@ -4,7 +4,7 @@ import type { RedisSocketOptions } from '../../../servers/redis/redis-access.ts'
 import type { RedisShardManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { borrowBackupFile } from '../../set/read-file.ts';
-import { withReplicationStream } from '../copy/replication-stream.ts';
+import { withReplicationStream } from '../../../servers/redis/replication/replication-stream.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import { definitionLabel, distinctDefinitions, type RedisDefinition } from './definition.ts';
 import { holdsDefinitions } from './in-rdb.ts';

@@ -2,7 +2,7 @@
 // its arrival instead, as a replica does.
 
 import type { ReplicatedCommand } from '../decoder/command-reader.ts';
-import type { KeyWrite } from '../decoder/commands.ts';
+import type { KeyWrite } from '../../../servers/redis/replication/commands.ts';
 
 type Word = Buffer | string;
 

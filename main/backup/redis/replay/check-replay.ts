@@ -6,7 +6,7 @@ import { limits } from '../../../../shared/limits.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess, RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { ReplicatedCommandReader, type ReplicatedCommand } from '../decoder/command-reader.ts';
-import type { KeyWrite } from '../decoder/commands.ts';
+import type { KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import { printableKeyName } from '../../../servers/redis/keys/key-name.ts';
 import { hyperLogLogRegisters } from '../values/hyperloglog.ts';
 import { HASH_FIELD_TTL_RDB_TYPES } from '../values/redis-value.ts';

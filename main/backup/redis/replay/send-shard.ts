@@ -12,7 +12,7 @@ import { HASH_FIELD_TTL_RDB_TYPES } from '../values/redis-value.ts';
 import { readFunctionLibraries, loadFunctionLibraries } from '../restore/functions.ts';
 import { restoreKeys } from '../restore/restore-keys.ts';
 import { readTargetRdbFormat } from '../../../servers/redis/bulk/write-limits.ts';
-import { ReplicationCommandCursor } from '../decoder/command-cursor.ts';
+import { ReplicationCommandCursor } from '../../../servers/redis/replication/command-cursor.ts';
 import type { ShardHistory } from './history.ts';
 import type { ShardAof } from './write-aof.ts';
 import { createDefinitions } from '../definitions/create.ts';

@@ -10,9 +10,9 @@ import { toBackupStoreError } from '../../set/errors.ts';
 import { readBackupFile } from '../../set/read-file.ts';
 import type { ReplicationFrame } from '../stream/frames.ts';
 import { hpersistWorkaroundCommand, RELATIVE_TTL_COMMANDS, withAbsoluteExpiry } from './absolute-expiry.ts';
-import { ReplicationCommandCursor } from '../decoder/command-cursor.ts';
+import { ReplicationCommandCursor } from '../../../servers/redis/replication/command-cursor.ts';
 import type { AofPosition } from './check-replay.ts';
-import { commandKind } from '../decoder/commands.ts';
+import { commandKind } from '../../../servers/redis/replication/commands.ts';
 import {
   type RdbSourceServer,
   CLUSTER_FLUSH_WINDOW_MS,

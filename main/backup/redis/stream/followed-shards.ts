@@ -18,7 +18,7 @@ import {
   shardsEligibleToFollow,
   type ShardIdentityHints,
 } from './match-shards.ts';
-import { ShardFollower, type ShardFollowerContext } from './shard-follower.ts';
+import { ShardFollower, type ShardFollowerContext } from '../../../servers/redis/replication/shard-follower.ts';
 import { ShardReplicationBuffer, type UnsavedStreamPiece, type ReplicationLineage } from './shard-record.ts';
 import type { SavedReplicationTails } from './saved-tails.ts';
 
@@ -29,10 +29,12 @@ export interface UnsavedReplicationSlice {
   readonly activity: WriteActivity;
 }
 
+type Follower = ShardFollower<ShardReplicationBuffer>;
+
 interface Stream {
   readonly record: ShardReplicationBuffer;
   /** Null for one that was found in the store, until its shard is. */
-  follower: ShardFollower | null;
+  follower: Follower | null;
   readonly stop: AbortController;
 }
 
@@ -78,7 +80,7 @@ export class ShardFollowerPool {
     );
   }
 
-  get followers(): readonly ShardFollower[] {
+  get followers(): readonly Follower[] {
     return this.#streams.flatMap(({ follower }) => follower ?? []);
   }
 
@@ -149,7 +151,7 @@ export class ShardFollowerPool {
     };
   }
 
-  #needed(): readonly ShardFollower[] {
+  #needed(): readonly Follower[] {
     return this.followers.filter((follower) => !isIdleNewcomer(follower));
   }
 
@@ -172,7 +174,7 @@ export class ShardFollowerPool {
     return stream;
   }
 
-  #follow({ record, stop }: Stream, shard: Shard): ShardFollower {
+  #follow({ record, stop }: Stream, shard: Shard): Follower {
     const probeEveryMs = (): number => Math.max(PROBE_EVERY_MS, this.#streams.length * PROBE_MS_PER_SHARD);
     const around = { ...this.#options, probeEveryMs, onFork: this.#fork.bind(this) };
     const follower = new ShardFollower(record, shard, around, this.#newGap);
@@ -189,6 +191,6 @@ function signsOf({ record, follower }: Stream): ShardIdentityHints {
 }
 
 /** A node that has joined the cluster and holds nothing yet. It does not matter that it cannot be followed. */
-function isIdleNewcomer({ record, shard: { primary } }: ShardFollower): boolean {
+function isIdleNewcomer({ record, shard: { primary } }: Follower): boolean {
   return record.position === null && !isDataBearingPrimary(primary) && primary.open.length === 0;
 }

@@ -4,7 +4,7 @@
 import { AppError } from '../../../../shared/errors.ts';
 import { parseCommandInfo } from '../../../servers/redis/guard.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
-import { commandKind, isReplayableCommand } from '../decoder/commands.ts';
+import { commandKind, isReplayableCommand } from '../../../servers/redis/replication/commands.ts';
 
 const ASK_TIMEOUT_MS = 2000;
 

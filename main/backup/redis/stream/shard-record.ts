@@ -15,17 +15,7 @@ import { ReplicationCommandScanner, type ScannedCommand } from '../decoder/comma
 import { ReplicationFrameBuffer } from './frames.ts';
 import { StreamTailBuffer, type ReplicationTail } from './saved-tails.ts';
 import { branchOfStreamSegment } from '../../../../shared/backups/stream-runs.ts';
-
-/** An answer of the primary. */
-export interface ReplicationOffsetProbe extends ReplicationPosition {
-  readonly askedMs: number;
-  readonly answeredMs: number;
-  readonly runId: string;
-  readonly release: string;
-  readonly keys: number | null;
-  /** It is a node of a cluster without keys. */
-  readonly isEmpty: boolean;
-}
+import type { ReplicationOffsetProbe, StreamReceiver } from '../../../servers/redis/replication/stream-receiver.ts';
 
 export interface UnsavedStreamPiece {
   readonly piece: Omit<ReplStreamSegment, 'file'>;
@@ -65,8 +55,7 @@ interface OpenPiece extends Pick<ReplStreamSegment, 'from' | 'fromMs' | 'gap'> {
   emptyAt: number | null;
 }
 
-export class ShardReplicationBuffer {
-  /** Every write that was acknowledged before this time was received. */
+export class ShardReplicationBuffer implements StreamReceiver {
   confirmedMs: number;
   readonly #activity: RedisWriteActivityRecorder;
   #history: Pick<ReplStreamSegment, 'replicationId' | 'fork'> | null = null;
@@ -111,23 +100,19 @@ export class ShardReplicationBuffer {
     this.#open = this.#newPiece(null);
   }
 
-  /** Null until it has begun. */
   get position(): ReplicationPosition | null {
     return this.#history && { replicationId: this.#history.replicationId, offset: this.#scanner.offset };
   }
 
-  /** The replication id that the last failover left behind. */
   get formerId(): string | undefined {
     return this.#isRepointed() ? undefined : this.#history?.fork?.replicationId;
   }
 
-  /** No failover rolls back what lies before this offset. */
   get settledOffset(): number {
     if (this.#isRepointed()) return this.#scanner.offset;
     return this.#ends.findLast(({ atMs }) => atMs < this.confirmedMs - LONGEST_ROLLBACK_MS)?.offset ?? 0;
   }
 
-  /** Of the primary that last confirmed the stream. */
   get runId(): string | undefined {
     return this.#source?.runId;
   }
@@ -137,17 +122,14 @@ export class ShardReplicationBuffer {
     return this.#savedBranch;
   }
 
-  /** Every write before this time lies before the offset. Null if the offset is older than all that was saved. */
   timeOf(offset: number): number | null {
     return this.#ends.findLast((end) => end.offset <= offset)?.atMs ?? null;
   }
 
-  /** The last bytes that were received between two offsets. */
   bytesBetween(from: number, to: number): Buffer {
     return this.#lastBytes.before(this.#scanner.offset - to, to - from);
   }
 
-  /** A server has sent those bytes again. */
   resume(): void {
     this.#isUnchecked = false;
   }
@@ -160,14 +142,12 @@ export class ShardReplicationBuffer {
     return this.#closed.reduce((sum, { frames }) => sum + frames.sizeBytes, this.#open.frames.sizeBytes);
   }
 
-  /** How far the stream is known to be behind the primary. */
   behind(nowMs: number): { readonly bytes: number; readonly ms: number } {
     const [oldest, newest] = [this.#probes[0], this.#probes.at(-1)];
     if (!oldest || !newest) return { bytes: 0, ms: 0 };
     return { bytes: newest.offset - this.#scanner.offset, ms: nowMs - oldest.answeredMs };
   }
 
-  /** Begins without what came before. `isEmpty`: the shard has neither slots nor keys there. */
   begin({ replicationId, offset }: ReplicationPosition, gap: ReplStreamBreakReason | null, isEmpty: boolean): void {
     this.#close(false);
     if (gap === 'restarted') this.#probes = [];
@@ -178,7 +158,6 @@ export class ShardReplicationBuffer {
     this.#open = { ...this.#newPiece(gap), emptyAt: isEmpty ? offset : null };
   }
 
-  /** Goes on in the history of a new primary, which may have taken writes since `sinceMs`. What lies beyond the fork was rolled back. */
   failOver(replicationId: string, fork: ReplicationPosition, sinceMs: number): void {
     this.#close(false);
     this.#switchTo({ replicationId, fork }, fork.offset < this.#scanner.offset ? fork.offset : null);

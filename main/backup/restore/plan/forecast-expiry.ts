@@ -8,7 +8,7 @@ import { collectionDataFiles } from '../../mongo/collections/data-files.ts';
 import { expiresAtMs, ttlRulesOf } from '../../../servers/mongo/collections/expiry.ts';
 import { namespaceOf, parseNamespace } from '../../../servers/mongo/collections/names.ts';
 import { readOplogEntries } from '../../mongo/oplog/entries.ts';
-import { decodeOplogEntry, type OplogOperation } from '../../mongo/oplog/model/decode.ts';
+import { decodeOplogEntry, type OplogOperation } from '../../../servers/mongo/oplog/decode.ts';
 import { readCollectionMetadata } from '../../mongo/restore/load-collection.ts';
 import { RdbReader } from '../../redis/rdb/rdb-reader.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';

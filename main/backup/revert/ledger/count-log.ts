@@ -21,7 +21,7 @@ import {
   readReplicatedCommands,
   type ReplicatedCommand,
 } from '../../redis/decoder/command-reader.ts';
-import type { KeyWrite } from '../../redis/decoder/commands.ts';
+import type { KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import type { OplogSource } from '../mongo/oplog-reader.ts';
 import type { CountedLog } from './events.ts';
 import { countExpiries } from './expiries.ts';

@@ -4,7 +4,7 @@ import { crc32 } from 'node:zlib';
 import type { WriteKind, WriteShape } from '../../../../shared/model/revert.ts';
 import { keyFamilyPattern } from '../../../servers/redis/keys/key-family.ts';
 import type { ReplicatedCommand } from '../../redis/decoder/command-reader.ts';
-import type { KeyWrite } from '../../redis/decoder/commands.ts';
+import type { KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import type { LoggedWrite } from './tally.ts';
 
 const MOST_FIELDS = 8;

@@ -17,7 +17,7 @@ import { updatedFieldPaths } from '../../activity/write-shapes.ts';
 import type { RawBsonField } from '../../../servers/mongo/raw/bson.ts';
 import { compareDocumentIds } from '../../../servers/mongo/raw/id-order.ts';
 import type { CollectionDefinition } from '../../mongo/oplog/model/catalogue.ts';
-import { unknownOperationError } from '../../mongo/oplog/model/decode.ts';
+import { unknownOperationError } from '../../../servers/mongo/oplog/decode.ts';
 import type { LazyList } from '../lazy-list.ts';
 import { NO_LATER_WRITES, type RevertSubject, type LaterWritesByField, type RevertChangeSet } from '../merge.ts';
 import { ROOT_FIELD_PATH, pathsOverlap, type FieldPath } from '../paths.ts';

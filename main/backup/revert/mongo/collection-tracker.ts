@@ -8,7 +8,7 @@ import {
   redefine,
   type CollectionDefinition,
 } from '../../mongo/oplog/model/catalogue.ts';
-import type { CatalogueChange, UnknownOperation } from '../../mongo/oplog/model/decode.ts';
+import type { CatalogueChange, UnknownOperation } from '../../../servers/mongo/oplog/decode.ts';
 import { readCollectionMetadata } from '../../mongo/restore/load-collection.ts';
 import type { CollectionManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';

@@ -5,7 +5,7 @@ import { compareClusterTimes, type ClusterTime } from '../../../../shared/backup
 import { appError } from '../../../kit/app-error.ts';
 import type { RawBsonField } from '../../../servers/mongo/raw/bson.ts';
 import { compareDocumentIds } from '../../../servers/mongo/raw/id-order.ts';
-import { unknownOperationError } from '../../mongo/oplog/model/decode.ts';
+import { unknownOperationError } from '../../../servers/mongo/oplog/decode.ts';
 import type { ChangeToRevert } from '../merge.ts';
 import { RevertWriteIndex, type IndexedWrite } from '../write-index.ts';
 import { CollectionTracker, collectionDefinitionAt, type TrackedCollection } from './collection-tracker.ts';

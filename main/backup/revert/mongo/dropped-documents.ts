@@ -4,7 +4,7 @@
 import type { ClusterTime } from '../../../../shared/backups/moment.ts';
 import type { RawBsonField } from '../../../servers/mongo/raw/bson.ts';
 import { findDocumentId } from '../../../servers/mongo/raw/id-order.ts';
-import type { OplogWrite } from '../../mongo/oplog/model/decode.ts';
+import type { OplogWrite } from '../../../servers/mongo/oplog/decode.ts';
 import { GoneSubjects, type GoneValue } from '../gone-subjects.ts';
 import type { RevertWriteIndex } from '../write-index.ts';
 import { CollectionTracker } from './collection-tracker.ts';

@@ -7,7 +7,7 @@ import type { RawBsonField } from '../../../servers/mongo/raw/bson.ts';
 import { findDocumentId } from '../../../servers/mongo/raw/id-order.ts';
 import { DocumentSplitter } from '../../../servers/mongo/raw/split-documents.ts';
 import { collectionDataFiles } from '../../mongo/collections/data-files.ts';
-import type { OplogWrite } from '../../mongo/oplog/model/decode.ts';
+import type { OplogWrite } from '../../../servers/mongo/oplog/decode.ts';
 import { needsOplogReplay, readCapturedOplogWrites } from '../../mongo/oplog/saved-writes.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { borrowBackupFile } from '../../set/read-file.ts';

@@ -7,26 +7,24 @@ import {
   minClusterTime,
   type ClusterTime,
 } from '../../../../shared/backups/moment.ts';
-import { limits } from '../../../../shared/limits.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { updatedFieldPaths } from '../../activity/write-shapes.ts';
-import { eachBsonDocument } from '../../../servers/mongo/raw/bson.ts';
-import { readRawBatches } from '../../../servers/mongo/raw/raw-batches.ts';
 import { readOplogEntries } from '../../mongo/oplog/entries.ts';
-import { OPLOG_NAMESPACE, oldestOplogEntry, toBsonTimestamp } from '../../mongo/oplog/find-entry.ts';
+import { oldestOplogEntry } from '../../../servers/mongo/oplog/find-entry.ts';
 import {
   decodeOplogEntry,
   holdsOnlyInserts,
   type OplogOperation,
   type OplogWrite,
-} from '../../mongo/oplog/model/decode.ts';
-import { OplogEntry } from '../../mongo/oplog/model/oplog-entry.ts';
-import { originOf, TransactionAssembler, type OplogOrigin } from '../../mongo/oplog/model/transactions.ts';
+} from '../../../servers/mongo/oplog/decode.ts';
+import { OplogEntry } from '../../../servers/mongo/oplog/oplog-entry.ts';
+import { originOf, TransactionAssembler, type OplogOrigin } from '../../../servers/mongo/oplog/transactions.ts';
 import type { OpenOplogSlice } from '../../mongo/oplog/open-slice.ts';
 import { afterTransientError } from '../../../servers/mongo/transient-errors.ts';
 import { ROOT_FIELD_PATH, type FieldPath } from '../paths.ts';
 import { isTurnOver, nextTurn } from '../../continuous/turns.ts';
 import { retry } from '../../../../shared/errors/retry.ts';
+import { OplogGap, readOplog } from '../../../servers/mongo/oplog/read-oplog.ts';
 
 export type Committed<Operation extends OplogOperation> = Operation & {
   /** Counts the operations since the reader began. */
@@ -80,23 +78,16 @@ export class OplogReader {
     if (client === null || compareClusterTimes(upTo, saved) <= 0) return;
     const readLive = async (): Promise<void> => {
       const from = maxClusterTime(this.#last, this.#after);
-      const filter = { ts: { $gt: toBsonTimestamp(from), $lte: toBsonTimestamp(upTo) } };
-      for await (const { array, free } of readRawBatches({
-        client,
-        ...OPLOG_NAMESPACE,
-        level: 'local',
-        filter,
-        batchSize: limits.oplogBatchEntries,
-        signal,
-      })) {
-        eachBsonDocument(array, (start, end) => this.#take(new OplogEntry(array.subarray(start, end)), onOperation));
-        free();
+      for await (const { entries } of readOplog({ client, from, upTo, level: 'local', signal })) {
+        for (const entry of entries) if (entry.at !== from) this.#take(entry, onOperation);
         if (isTurnOver()) await nextTurn();
       }
       if (compareClusterTimes((await oldestOplogEntry(client)).at, from) > 0)
         throw appError('conflict', 'revert.oplog-outrun');
     };
-    await retry(readLive, afterTransientError(signal));
+    await retry(readLive, afterTransientError(signal)).catch((error: unknown) => {
+      throw error instanceof OplogGap ? appError('conflict', 'revert.oplog-outrun') : error;
+    });
   }
 
   #take(entry: OplogEntry, onOperation: (operation: CommittedOperation) => void): void {

@@ -19,7 +19,7 @@ import {
   ReplicatedCommandReader,
   type ReplicatedCommand,
 } from '../../redis/decoder/command-reader.ts';
-import type { KeyWrite } from '../../redis/decoder/commands.ts';
+import type { KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import { readRdbSourceServer, type RdbSourceServer, type ShardHistory } from '../../redis/replay/history.ts';
 import type { ReplicationFrame } from '../../redis/stream/frames.ts';
 import { readRdbAsDumpPayloads } from '../../redis/values/read-keys.ts';

@@ -1,6 +1,6 @@
 // The parts of a key that a revert selects and merges: its content, one member, or its expiry.
 
-import type { KeyWrite } from '../../redis/decoder/commands.ts';
+import type { KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import { ROOT_FIELD_PATH, toFieldPath, type FieldPath } from '../paths.ts';
 
 export const KEY_CONTENT_PATH = toFieldPath('content');

@@ -2,7 +2,7 @@
 // command such as RENAME or SUNIONSTORE connects with them.
 
 import type { ReplicatedCommand } from '../../redis/decoder/command-reader.ts';
-import { readsKeysByPattern, type KeyWrite } from '../../redis/decoder/commands.ts';
+import { readsKeysByPattern, type KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import { KEY_MIGRATION_WINDOW_MS } from '../../redis/replay/history.ts';
 import { pathsOverlap } from '../paths.ts';
 import { matchesRevertRule, type RedisRevertSelection } from '../selection.ts';

@@ -3,9 +3,9 @@
 
 import { limits } from '../../../../shared/limits.ts';
 import { encodeRespCommand } from '../../../servers/redis/wire/resp.ts';
-import { ReplicationCommandCursor } from '../../redis/decoder/command-cursor.ts';
+import { ReplicationCommandCursor } from '../../../servers/redis/replication/command-cursor.ts';
 import type { ReplicatedCommand } from '../../redis/decoder/command-reader.ts';
-import type { KeyEffect, KeyWrite } from '../../redis/decoder/commands.ts';
+import type { KeyEffect, KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import { RedisValue } from '../../redis/values/redis-value.ts';
 import { NO_LATER_WRITES, type LaterWritesByField, type RepeatedChange, type RevertSubject } from '../merge.ts';
 import { ROOT_FIELD_PATH } from '../paths.ts';

@@ -1,7 +1,7 @@
 // What clients did to a key after the mistake, as the effects of their commands. The values themselves come from the servers.
 
 import { hash } from 'node:crypto';
-import type { KeyEffect, KeyWrite } from '../../redis/decoder/commands.ts';
+import type { KeyEffect, KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import type { LaterWritesByField } from '../merge.ts';
 import type { FieldPath } from '../paths.ts';
 

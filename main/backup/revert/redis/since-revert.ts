@@ -5,7 +5,7 @@ import type { TimePeriod } from '../../../../shared/model/redis-coverage.ts';
 import type { RecoveryContext } from '../../context.ts';
 import { planRedisRevertHistory } from '../../recovery/revert-history.ts';
 import { readReplicatedCommands } from '../../redis/decoder/command-reader.ts';
-import type { KeyWrite } from '../../redis/decoder/commands.ts';
+import type { KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import { readRdbSourceServer } from '../../redis/replay/history.ts';
 import type { RevertChangeSet } from '../merge.ts';
 import type { FieldPath } from '../paths.ts';

@@ -5,7 +5,7 @@ import { limits } from '../../../../shared/limits.ts';
 import { encodeRespCommands } from '../../../servers/redis/wire/resp.ts';
 import type { ReplicationFrame } from '../../redis/stream/frames.ts';
 import type { ReplicatedCommand } from '../../redis/decoder/command-reader.ts';
-import type { KeyWrite } from '../../redis/decoder/commands.ts';
+import type { KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import { formatExpiryArgument } from '../../../servers/redis/rdb/restore-payload.ts';
 import { readRdbAsDumpPayloads, type DumpedRdbEntry } from '../../redis/values/read-keys.ts';
 import { RedisValue, redisKindOfRdbType } from '../../redis/values/redis-value.ts';

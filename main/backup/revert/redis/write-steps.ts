@@ -3,7 +3,7 @@
 
 import { hash } from 'node:crypto';
 import { limits } from '../../../../shared/limits.ts';
-import { spellAsMerged } from '../../redis/decoder/commands.ts';
+import { spellAsMerged } from '../../../servers/redis/replication/commands.ts';
 import { formatExpiryArgument } from '../../../servers/redis/rdb/restore-payload.ts';
 import { formatStreamId } from '../../../servers/redis/rdb/stream-entries.ts';
 import { differentMembers, isSameList, type MemberKind, type RedisValue } from '../../redis/values/redis-value.ts';

@@ -6,7 +6,7 @@ import type { BurstSample, WriteOutcome } from '../../../../shared/model/timelin
 import { EVENT_MERGE_WINDOW_MS } from '../../../../shared/timeline/activity.ts';
 import { purposeByName } from '../../../inventory/names.ts';
 import type { ReplicatedCommand } from '../../redis/decoder/command-reader.ts';
-import type { KeyWrite } from '../../redis/decoder/commands.ts';
+import type { KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import { shapeOfCommand } from '../../revert/ledger/redis-writes.ts';
 import { shapeIdOf, shapeKeyOf } from '../../revert/ledger/tally.ts';
 import { CLOCK_SLACK_MS } from '../../revert/redis/key-merge.ts';

@@ -2,7 +2,7 @@
 
 import { crc32 } from 'node:zlib';
 import type { ReplicatedCommand } from '../../redis/decoder/command-reader.ts';
-import type { KeyWrite } from '../../redis/decoder/commands.ts';
+import type { KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import { expiryAfterWrite } from '../../redis/replay/absolute-expiry.ts';
 import { RedisValue } from '../../redis/values/redis-value.ts';
 

@@ -16,7 +16,8 @@ const TIMEOUT_MS = 1000;
 export async function readHolders({ app, signal }: AppSession, profileId: string): Promise<LeaseHolder[] | null> {
   const asked = app.call('leases.list', { profileId }, { signal });
   const read = await withTimeout(asked, { clock: systemClock, timeoutMs: TIMEOUT_MS }).catch(discardAs('unknown'));
-  const holders = read?.leases.filter(({ scope }) => scope !== 'watch').map(({ holder }) => holder) ?? [];
+  const holders =
+    read?.leases.filter(({ scope }) => scope !== 'watch' && scope !== 'move').map(({ holder }) => holder) ?? [];
   if (holders.length === 0 && read?.unknown.length !== 0) return null;
   return [...new Map(holders.map((holder) => [holder.runId, holder])).values()];
 }

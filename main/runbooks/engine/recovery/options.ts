@@ -25,7 +25,7 @@ import { findChangesSince, type InterruptedRun } from './changes-since.ts';
 import { claimOf } from './claim.ts';
 import type { RunbookEngineParts } from '../start-run.ts';
 import { createStepContext, journalOfRun, NEVER_ABORTED_SIGNAL, rejectJournalWrite } from '../step-context.ts';
-import { completionOfBegunAct, pollStepCompletion } from '../steps.ts';
+import { completionOfBegunAct, hasRunCommitted, pollStepCompletion } from '../steps.ts';
 import { actsBeyondJournal, requireNotRunningElsewhere, takeOverObstacle } from '../team/take-over.ts';
 import { runbookTargetAreas } from '../target-locks.ts';
 
@@ -52,6 +52,7 @@ interface Findings {
   readonly verdicts: ReadonlyMap<string, StepCompletionVerdict>;
   /** What others have done to the run's target since. */
   readonly changes: readonly Wording[];
+  readonly hasCommitted: boolean;
   /** Why the servers could not be read, or null. */
   readonly unread: Wording | null;
 }
@@ -108,6 +109,7 @@ export async function findWays(
     steps,
     verdicts,
     changes,
+    hasCommitted: !(context instanceof AppError) && (await hasRunCommitted(steps ?? [], record, context)),
     unread: trouble && errorWording(trouble),
   };
   const { run, plan } = record.state;
@@ -229,12 +231,12 @@ function resumeObstacle(findings: Findings, steps: readonly WayStep[]): Text | n
 function undoWay(findings: Findings): UnhashedOption {
   const steps = begunSteps(findings).map((row): WayStep => {
     const step = findings.steps?.find(({ id }) => id === row.stepId);
-    if (step?.kind !== 'act' || !step.cleanUp) return row;
+    if (step?.kind !== 'act' || !step.cleanUp || findings.hasCommitted) return row;
     if (step.cleanUpReverts && findings.changes.length > 0)
       return { ...row, does: 'stays', detail: text('engine.way.kept') };
     return { ...row, does: 'clean', detail: step.cleanUpTitle ?? text('engine.way.clean') };
   });
-  const obstacle = unknownStepsObstacle(findings);
+  const obstacle = unknownStepsObstacle(findings) ?? (findings.hasCommitted ? text('engine.way.committed') : null);
   const hasWork = steps.some(({ does }) => does === 'clean');
   const reason = text(hasWork ? 'engine.way.undo' : 'engine.way.undo.nothing');
   return { way: 'undo', possible: obstacle === null, reason: obstacle ?? reason, steps: steps.reverse() };

@@ -12,6 +12,7 @@ import { mongoReading } from '../../../steps/shared-reading.ts';
 import { COUNTED_BLOCKS, MEMBER_BLOCKS, nextUnblockCommand, type MemberBlock } from './blocks.ts';
 import type en from './en.json';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
+import { requireNoMoveFence } from '../../move/fences/mongo-fence.ts';
 
 const text = textsOf<typeof en>();
 
@@ -41,6 +42,7 @@ export const mongoUnblockRunbook = defineRunbook({
   async plan(context, { member: wanted, block, target }) {
     const reading = await mongoReading(context);
     const member = toMemberName(findMember(reading, wanted));
+    if (block === 'write-block') await requireNoMoveFence(context);
     const { up = 0, needed = 0 } = reading.summary.writeMajority ?? {};
     const stillWaits = up < needed && (block === 'write-concern' || block === 'index-build');
     const next = await nextCommand(context, { member, block, target });

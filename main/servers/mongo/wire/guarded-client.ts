@@ -42,10 +42,18 @@ export function createGuardedMongoClient(
   { renewed, ...options }: GuardedMongoClientOptions,
   permit: Permit,
   unanswered?: UnansweredMongoChanges,
+  passesWriteBlock?: () => boolean,
 ): MongoClient {
-  const guarded = guardedType(permit, unanswered);
+  // A user passes setUserWriteBlockMode by a privilege. Without a login only this field does, which a server with logins refuses.
+  const bypass = (): Document | null =>
+    passesWriteBlock?.() && !client.options.credentials ? { mayBypassWriteBlocking: true } : null;
+  const guarded = guardedType(permit, bypass, unanswered);
   const connectionType = renewed ? withRotatingCredentials(guarded, renewed) : guarded;
-  const client = new TimeLimitedClient(uri, { ...options, ...ANY_TEXT, connectionType } as MongoClientOptions);
+  const client: MongoClient = new TimeLimitedClient(uri, {
+    ...options,
+    ...ANY_TEXT,
+    connectionType,
+  } as MongoClientOptions);
   const taken = (client.options as { readonly connectionType?: unknown }).connectionType;
   if (taken !== connectionType) throw appError('internal', 'mongo.mongodb-driver-does-not-take');
   // The driver keeps what a failed first connection left, closed for ever. Without it the next command connects anew.
@@ -60,7 +68,11 @@ export function hasFoundPrimary(client: MongoClient): boolean {
   return topology?.description.type === 'ReplicaSetWithPrimary';
 }
 
-function guardedType(permit: Permit, unanswered?: UnansweredMongoChanges): typeof MongoBulkConnection {
+function guardedType(
+  permit: Permit,
+  bypass: () => Document | null,
+  unanswered?: UnansweredMongoChanges,
+): typeof MongoBulkConnection {
   /** DocumentDB has no retryable writes. It refuses the first before it runs it, and from then on writes go without their number. */
   let lacksRetryableWrites = false;
   return class GuardedConnection extends MongoBulkConnection {
@@ -93,7 +105,13 @@ function guardedType(permit: Permit, unanswered?: UnansweredMongoChanges): typeo
         const isRetryableWrite = options?.willRetryWrite === true && !lacksRetryableWrites;
         try {
           const how = { ...options, ...ANY_TEXT, willRetryWrite: isRetryableWrite };
-          const reply = await super.command(namespace, withEnd(command), how, responseType);
+          const more = this.#isChanging && bypass();
+          const reply = await super.command(
+            namespace,
+            withEnd(more ? { ...command, ...more } : command),
+            how,
+            responseType,
+          );
           this.#isChanging = false;
           return responseType ? withAnyText(reply) : reply;
         } catch (error) {

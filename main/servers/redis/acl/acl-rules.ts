@@ -71,6 +71,9 @@ function canSwap(one: string, other: string): boolean {
 /** The categories of the commands that are asked after here. The same in all versions. */
 const CATEGORIES: Readonly<Record<string, readonly string[]>> = {
   ping: ['fast', 'connection'],
+  set: ['write', 'string', 'slow'],
+  del: ['keyspace', 'write', 'slow'],
+  migrate: ['keyspace', 'write', 'slow', 'dangerous'],
   multi: ['fast', 'transaction'],
   exec: ['slow', 'transaction'],
   client: ['admin', 'slow', 'dangerous', 'connection'],

@@ -54,6 +54,11 @@ export class FailoverWatch {
     return ids.every(Boolean) ? ids.join() : null;
   }
 
+  /** True if every replica had all writes at the last `isKept`. */
+  get isReplicated(): boolean {
+    return this.#ahead.size === 0;
+  }
+
   /** Gives the replicas some time to get what was written. Returns false if a failover or a restart may have lost it. */
   async isKept(pipes: NodePipes): Promise<boolean> {
     const [before, wasCut] = [this.#histories, pipes.hasLostConnection];

@@ -33,6 +33,12 @@ export interface KeyWriterOptions {
   readonly maxAgeMs?: number;
 }
 
+export interface OpenKeyWrites extends AsyncDisposable {
+  readonly writes: KeyWrites;
+  /** Waits for the answers, and briefly for the replicas. `lost`: a failover or a restart may have taken writes back. */
+  confirm(): Promise<'replicated' | 'unreplicated' | 'lost'>;
+}
+
 const MAX_ROUNDS = 3;
 const PAUSE_MS = 200;
 
@@ -97,20 +103,34 @@ export class KeyWriter {
     return (await this.#round(work, true)).isKept;
   }
 
+  /** For a job that writes for days, and repairs by itself what a failover has lost. */
+  openWrites(sendsOnce = false, doubtful: ReadonlySet<number> | null = null): OpenKeyWrites {
+    const { redis, clock, signal, undo } = this.#options;
+    const { owners } = this.#target;
+    const stack = new AsyncDisposableStack();
+    const reader = stack.use(new KeyReader(redis, signal, owners));
+    const batches = stack.use(new KeyCommandBatcher({ redis, clock, signal, owners, sendsOnce }));
+    const saving = stack.use(undo ? new SavingWrites(undo.saveKeys, reader, clock) : null);
+    const writes = new KeyWrites(this.#target, batches, reader, saving, doubtful);
+    return {
+      writes,
+      confirm: async () => {
+        await writes.flush();
+        if (!(await this.#failovers.isKept(batches.pipes))) return 'lost';
+        return this.#failovers.isReplicated ? 'replicated' : 'unreplicated';
+      },
+      [Symbol.asyncDispose]: () => stack.disposeAsync(),
+    };
+  }
+
   async #round<Result>(
     work: (writes: KeyWrites) => Promise<Result>,
     sendsOnce: boolean,
     doubtful: ReadonlySet<number> | null = null,
   ) {
-    const { redis, clock, signal, undo } = this.#options;
-    const { owners } = this.#target;
-    await using reader = new KeyReader(redis, signal, owners);
-    await using batches = new KeyCommandBatcher({ redis, clock, signal, owners, sendsOnce });
-    await using saving = undo ? new SavingWrites(undo.saveKeys, reader, clock) : null;
-    const writes = new KeyWrites(this.#target, batches, reader, saving, doubtful);
-    const result = await work(writes);
-    await writes.flush();
-    return { result, isKept: await this.#failovers.isKept(batches.pipes) };
+    await using open = this.openWrites(sendsOnce, doubtful);
+    const result = await work(open.writes);
+    return { result, isKept: (await open.confirm()) !== 'lost' };
   }
 }
 

@@ -6,7 +6,7 @@ import { limits } from '../../../../../shared/limits.ts';
 import type { RawBsonField } from '../../../../servers/mongo/raw/bson.ts';
 import { isIdFirstField, findDocumentId, hashDocumentId } from '../../../../servers/mongo/raw/id-order.ts';
 import type { Namespace } from '../../../../servers/mongo/collections/names.ts';
-import type { OplogWrite } from '../model/decode.ts';
+import type { OplogWrite } from '../../../../servers/mongo/oplog/decode.ts';
 import { isReplayIdempotent, type ReplayCollectionState } from '../replay-point.ts';
 
 /** One object for each collection, for as long as writes to it are pending. */

@@ -6,7 +6,7 @@ import { isOlderVersion } from '../../../../../shared/model/server-version.ts';
 import { documentEntries } from '../../../../servers/mongo/values/documents.ts';
 import { isIdOrClusteredIndex, type CollectionMetadata } from '../../../../servers/mongo/collections/metadata.ts';
 import { namespaceOf, parseNamespace, type Namespace } from '../../../../servers/mongo/collections/names.ts';
-import type { CatalogueChange } from './decode.ts';
+import type { CatalogueChange } from '../../../../servers/mongo/oplog/decode.ts';
 
 export interface CollectionDefinition extends Namespace, CollectionMetadata {
   readonly type: 'collection' | 'view' | 'timeseries';

@@ -11,9 +11,14 @@ import { namespaceOf } from '../../../../servers/mongo/collections/names.ts';
 import { collectionsCreatedAfter } from '../new-names.ts';
 import { surveyOplog } from '../survey.ts';
 import { applyCatalogueEdits, asAppliedByVersion, catalogueEdits, type CollectionDefinition } from './catalogue.ts';
-import { decodeOplogEntry, findUnreplayableOperation, holdsOnlyInserts, type OplogOperation } from './decode.ts';
-import { OplogEntry } from './oplog-entry.ts';
-import { originOf, TransactionAssembler, transactionPartOf } from './transactions.ts';
+import {
+  decodeOplogEntry,
+  findUnreplayableOperation,
+  holdsOnlyInserts,
+  type OplogOperation,
+} from '../../../../servers/mongo/oplog/decode.ts';
+import { OplogEntry } from '../../../../servers/mongo/oplog/oplog-entry.ts';
+import { originOf, TransactionAssembler, transactionPartOf } from '../../../../servers/mongo/oplog/transactions.ts';
 
 const entriesOf = ({ entries }: RecordedScene): OplogEntry[] => entries.map((bytes) => new OplogEntry(bytes));
 const isOfUser = (namespace: string): boolean => !/^(admin|config)\.|\.system\.views$/.test(namespace);
