@@ -84,6 +84,7 @@ function isSamePlace(address: string, origin: string): boolean {
 function hrefOf({ opens, namespace, among }: SuggestedView, { database }: Plan): string {
   switch (opens) {
     case 'servers':
+    case 'move':
       return href('fleet');
     case 'applications':
     case 'backups':
