@@ -125,7 +125,7 @@ within the last hour. It leaves out what happened while one of its runs changed 
 
     marsad fleet --log /var/log/mongodb/mongod.log
 
-This names the cause and its cure, and exits with 8 if it finds one: ${Object.keys(START_FAILURES)
+This names the cause and its cure, and ends with exit code 8 if it finds one: ${Object.keys(START_FAILURES)
     .map((name) => `\`${name}\``)
     .join(', ')}.
 `;

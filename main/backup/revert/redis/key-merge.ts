@@ -1,4 +1,4 @@
-// Merges one key: what it would hold without the mistake, with every later write. docs/revert.md has the rules. The values come from real
+// Merges one key: what it would hold without the mistake, with every later write. ../README.md has the rules. The values come from real
 // servers, and the commands only say whether a later write decided a part, or built on what it met. Pure.
 
 import { POSITIONS_PER_MS } from '../../redis/decoder/command-reader.ts';
