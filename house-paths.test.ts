@@ -133,7 +133,11 @@ const KEY_ACCESS: readonly (readonly [sign: RegExp, advice: string, others: Read
   [
     /\[\s*'DUMP', (?!'[\w:-]+'\]|'EXISTS')|respCommandHeader\('DUMP'/,
     'read values with KeyReader',
-    { 'repeat-edits.ts': 'a temporary server', 'migrate-keys.ts': 'it compares the two copies of a migrating key' },
+    {
+      'repeat-edits.ts': 'a temporary server',
+      'migrate-keys.ts': 'it compares the two copies of a migrating key',
+      'key-at-offset.ts': 'one key, in a transaction with the offset of the stream',
+    },
   ],
   [
     /\[\s*'RESTORE',\s+[a-z]|\b(?:restoreCommandParts|restoreKeyCommand|writeRestoreArguments)\(|respCommandHeader\('UNLINK'/,

@@ -25,7 +25,7 @@ import { createUrlCredentialStore } from './fleet/notifications/url-logins.ts';
 import { createNotificationSecrets, createNotificationStore } from './fleet/notifications/notification-store.ts';
 import { createNotifier } from './fleet/notifications/notifier.ts';
 import { scannedSlots } from './fleet/scanned-slots.ts';
-import type { CreateRedisAccess } from './fleet/connections.ts';
+import { driverLoaders, type DriverChoice } from './fleet/connections.ts';
 import { createFleet } from './fleet/fleet.ts';
 import type { ChartHistoryLoader } from './fleet/history.ts';
 import { mergeLabProfileSources } from './fleet/profiles/lab-profile.ts';
@@ -56,7 +56,7 @@ import { secretsFromEnvironment } from './terminal/passwords.ts';
 import { createTeamHistory } from './team/create-team-history.ts';
 import { exclusionOfPolicy } from '../shared/backups/stores/exclusion.ts';
 
-export interface EngineOptions {
+export interface EngineOptions extends DriverChoice {
   readonly host: Host;
   readonly clock: Clock;
   readonly log: Log;
@@ -65,12 +65,8 @@ export interface EngineOptions {
   readonly onJournal?: RunbookEngineOptions['onJournal'];
   /** Instead of the console's own runbooks: what a rehearsal's console runs. */
   readonly library?: RunbookLibrary;
-  /** Instead of connections to Redis: a benchmark's cluster that is too large to be started. */
-  readonly createRedisAccess?: CreateRedisAccess;
   /** Changes what runbooks see: for a test that stops their clock, or reads a small collection in ranges. */
   readonly runbookContext?: Partial<Pick<RunbookContext, 'clock' | 'rangeBytes'>>;
-  /** Sessions reach only these kinds of servers: for a command that shows nothing of the others. The default is both. */
-  readonly servers?: readonly ('redis' | 'mongo')[] | undefined;
   readonly managedLab: ManagedLab;
   readonly report: Engine['report'];
   readonly self: Engine['self'];
@@ -78,17 +74,7 @@ export interface EngineOptions {
 }
 
 export async function createEngine(options: EngineOptions): Promise<Engine> {
-  const {
-    host,
-    clock,
-    log,
-    lifetime,
-    report,
-    managedLab,
-    onJournal,
-    openConsole,
-    servers = ['redis', 'mongo'],
-  } = options;
+  const { host, clock, log, lifetime, report, managedLab, onJournal, openConsole } = options;
   const { paths, secrets } = host;
   // A command that only reads leaves no line.
   if (host.face !== 'command-line') log.info('console.started', { face: host.face });
@@ -159,20 +145,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     report: reportFile,
     factories: {
       dataFolder: paths.data,
-      async loadTunnel() {
-        const { SshTunnel } = await import('./servers/connect/ssh-tunnel.ts');
-        return (about) => new SshTunnel(about);
-      },
-      async loadRedis(isNeeded) {
-        if (!isNeeded && !servers.includes('redis')) return null;
-        const create =
-          options.createRedisAccess ?? (await import('./servers/redis/create-redis-access.ts')).createRedisAccess;
-        return (about) => create({ ...about, prometheus: () => prometheusOf() });
-      },
-      loadMongo: async (isNeeded) =>
-        isNeeded || servers.includes('mongo')
-          ? (await import('./servers/mongo/create-mongo-access.ts')).createMongoAccess
-          : null,
+      ...driverLoaders({ ...options, prometheus: () => prometheusOf() }),
       createBackupCatalogue: (about) =>
         createBackupCatalogue({
           ...about,

@@ -51,6 +51,35 @@ export interface FleetFactories {
   ): BackupCatalogue;
 }
 
+export interface DriverChoice {
+  /** Sessions reach only these kinds of servers: for a command that shows nothing of the others. The default is both. */
+  readonly servers?: readonly ('redis' | 'mongo')[] | undefined;
+  /** Instead of connections to Redis: a benchmark's cluster that is too large to be started. */
+  readonly createRedisAccess?: CreateRedisAccess;
+}
+
+export function driverLoaders({
+  servers = ['redis', 'mongo'],
+  createRedisAccess,
+  prometheus,
+}: DriverChoice & { prometheus(): string | null }): Pick<FleetFactories, 'loadTunnel' | 'loadRedis' | 'loadMongo'> {
+  return {
+    async loadTunnel() {
+      const { SshTunnel } = await import('../servers/connect/ssh-tunnel.ts');
+      return (about) => new SshTunnel(about);
+    },
+    async loadRedis(isNeeded) {
+      if (!isNeeded && !servers.includes('redis')) return null;
+      const create = createRedisAccess ?? (await import('../servers/redis/create-redis-access.ts')).createRedisAccess;
+      return (about) => create({ ...about, prometheus });
+    },
+    loadMongo: async (isNeeded) =>
+      isNeeded || servers.includes('mongo')
+        ? (await import('../servers/mongo/create-mongo-access.ts')).createMongoAccess
+        : null,
+  };
+}
+
 export interface DatabaseAccesses {
   /** Null: the servers are reached from here. */
   readonly tunnel: Tunnel | null;

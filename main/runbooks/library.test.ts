@@ -83,11 +83,12 @@ test('a sentence has the count that the run recorded, and a run that fell short 
 });
 
 /** These build their sentence from their own records, and their stories check it. */
-const OWN_CONCLUSION = /^backup\.(?:take|restore|revert|drill|cut-over|cut-back)$|\.(?:failover|reindex)$/;
+const OWN_CONCLUSION =
+  /^backup\.(?:take|restore|revert|drill|cut-over|cut-back)$|\.(?:failover|reindex)$|^move\.(?:switch|back)$/;
 
 /** These write their headline in their plan, from what they read. `plan-headlines.full.test.ts` plans on real servers. */
 const OWN_HEADLINE =
-  /^backup\.(?:take|restore|revert|cut-over|claim)$|\.(?:failover|reindex|copy-from|move-slots|rebalance|spread-slots|configure|\w+-keys|set-validator|aggregate|rename-collection|rotate-password)$|^(?:mongo|redis)\.import$|^redis\.command$/;
+  /^backup\.(?:take|restore|revert|cut-over|claim)$|\.(?:failover|reindex|copy-from|move-slots|rebalance|spread-slots|configure|\w+-keys|set-validator|aggregate|rename-collection|rotate-password)$|^(?:mongo|redis)\.import$|^redis\.command$|^move\./;
 /** These titles are only in old journals, or belong to a plan that changes nothing or writes its own headline. */
 const OWN_TITLES = [
   'redis.watch-misses plan.title',

@@ -8,27 +8,43 @@ import { unlessAborted } from '../../kit/within-time.ts';
 import { MirrorSession, type MirrorCheckpoint, type MirrorOptions } from './mirror-session.ts';
 
 const REOPEN_MS = 500;
+/** A failover or a restart is over by then, and needs nobody. */
+const PASSING_MS = 20_000;
+/** A failure is over when a session has lasted so long after it. */
+const RECOVERED_MS = 5000;
+
+interface Running {
+  readonly session: MirrorSession;
+  readonly signal: AbortSignal;
+}
 
 export class Mirror {
   readonly system: MovedSystem;
   readonly #options: MirrorOptions<unknown>;
-  #running: { readonly session: MirrorSession; readonly signal: AbortSignal } | null = null;
-  #opening = Promise.withResolvers<void>();
-  #last: MoveProgress | null = null;
-  #failure: { readonly error: AppError; readonly atMs: number } | null = null;
+  /** Settles when the next session has opened, or could not. */
+  #next = Promise.withResolvers<Running>();
+  #running: Running | null = null;
+  #openedMs = 0;
+  #last: MoveProgress;
+  #failure: { readonly error: AppError; readonly sinceMs: number } | null = null;
 
-  constructor(options: MirrorOptions<unknown>) {
-    this.system = options.system;
-    this.#options = options;
+  /** `last` is what the previous follower has reported. */
+  constructor(options: MirrorOptions<unknown>, last: MoveProgress) {
+    [this.system, this.#options, this.#last] = [options.system, options, last];
   }
 
-  /** Runs until the target's signal aborts. After any failure it begins again at its checkpoint. */
+  /** Runs until the target's signal aborts. */
   async run(): Promise<void> {
     const { signal } = this.#options.target;
     while (!signal.aborted) {
+      const opening = this.#next;
+      opening.promise.catch(discardAs('reported'));
       await this.#runSession().catch((thrown: unknown) => {
-        if (!signal.aborted) this.#failure = { error: this.#options.toError(thrown), atMs: monotonicClock.now() };
+        const error = this.#options.toError(thrown);
+        this.#failure = { error, sinceMs: this.#failure?.sinceMs ?? monotonicClock.now() };
+        opening.reject(error);
       });
+      if (this.#next === opening) this.#next = Promise.withResolvers();
       await monotonicClock.sleep(REOPEN_MS, signal).catch(discardAs('wait-ended'));
     }
   }
@@ -37,45 +53,34 @@ export class Mirror {
     const ended = new AbortController();
     const signal = AbortSignal.any([this.#options.target.signal, ended.signal]);
     const session = new MirrorSession({ ...this.#options, target: { ...this.#options.target, signal } });
-    const opening = this.#opening;
-    try {
-      await using channel = await session.open();
-      this.#running = { session, signal };
-      opening.resolve();
-      const tasks = [channel.follow(), session.copyInRounds(), session.keepUp()];
-      await Promise.race(tasks).catch((thrown: unknown) => ended.abort(this.#options.toError(thrown)));
-      this.#last = this.progress();
-      [this.#running, this.#opening] = [null, Promise.withResolvers()];
-      // The next session may begin only when nothing of this one can arrive any more.
-      await Promise.allSettled(tasks);
-      signal.throwIfAborted();
-    } catch (thrown) {
-      ended.abort(thrown);
-      [this.#running, this.#opening] = [null, this.#opening === opening ? Promise.withResolvers() : this.#opening];
-      opening.promise.catch(discardAs('reported'));
-      opening.reject(this.#options.toError(thrown));
-      throw thrown;
-    }
+    await using channel = await session.open();
+    [this.#running, this.#openedMs] = [{ session, signal }, monotonicClock.now()];
+    this.#next.resolve(this.#running);
+    const tasks = [channel.follow(), session.copyInRounds(), session.keepUp()];
+    await Promise.race(tasks).catch((thrown: unknown) => ended.abort(this.#options.toError(thrown)));
+    [this.#last, this.#running, this.#next] = [this.progress(), null, Promise.withResolvers()];
+    // The next session may begin only when nothing of this one can arrive any more.
+    await Promise.allSettled(tasks);
+    ended.signal.throwIfAborted();
   }
 
-  /** Null until it has something to say. */
-  progress(): MoveProgress | null {
-    const { system } = this;
-    // A failure counts until a session has outlasted the pause after it several times.
-    const isFailing = this.#failure && (!this.#running || monotonicClock.now() - this.#failure.atMs < 4 * REOPEN_MS);
-    const error = isFailing ? this.#failure!.error.toData() : null;
+  progress(): MoveProgress {
+    const [{ system }, nowMs] = [this, monotonicClock.now()];
+    if (this.#running && nowMs - this.#openedMs > RECOVERED_MS) this.#failure = null;
+    const { error: cause, sinceMs = nowMs } = this.#failure ?? {};
+    const error = cause && (!cause.retryable || nowMs - sinceMs > PASSING_MS) ? cause.toData() : null;
     if (this.#running) return { ...this.#running.session.progress(), system, error };
-    const nothing = { phase: 'copying', done: 0, waiting: 0, obstacles: [], crossSlot: null } as const;
-    return error && { ...(this.#last ?? nothing), system, lagMs: null, pauseMs: null, error };
+    return { ...this.#last, system, lagMs: null, pauseMs: null, error };
   }
 
   async #inSession<Result>(
     signal: AbortSignal,
     work: (session: MirrorSession, signal: AbortSignal) => Promise<Result>,
   ) {
-    while (!this.#running) await unlessAborted(signal, this.#opening.promise);
-    const either = AbortSignal.any([signal, this.#running.signal]);
-    return unlessAborted(either, work(this.#running.session, either));
+    const running = await unlessAborted(signal, this.#next.promise);
+    const either = AbortSignal.any([signal, running.signal]);
+    either.throwIfAborted();
+    return unlessAborted(either, work(running.session, either));
   }
 
   /** Waits until the target's replicas have every write from before the call. Returns about how long the pause of a switch would be. */

@@ -1,6 +1,6 @@
 // Says where a move stands, and what is to be done next. Pure.
 
-import type { MoveAction, MovePhase, MoveProgress, MoveStatus } from '../../../shared/model/move.ts';
+import type { MoveAction, MovedSystem, MovePhase, MoveProgress, MoveStatus } from '../../../shared/model/move.ts';
 import type { MoveCheckpoint, MoveRecord } from './move-files.ts';
 
 /** A follower reports every second. */
@@ -10,7 +10,21 @@ const READY_LAG_MS = 5000;
 
 const PHASES: readonly MoveProgress['phase'][] = ['copying', 'verifying', 'following'];
 
-const UNREPORTED = { done: 0, waiting: 0, lagMs: null, pauseMs: null, obstacles: [], crossSlot: null, error: null };
+/** As it was last reported. The opposite direction begins equal. */
+export function lastProgressOf(
+  { switches }: MoveRecord,
+  { progress }: MoveCheckpoint,
+  system: MovedSystem,
+): MoveProgress {
+  const unreported = { done: 0, waiting: 0, lagMs: null, pauseMs: null, obstacles: [], crossSlot: null, error: null };
+  return (
+    progress.find((each) => each.system === system) ?? {
+      ...unreported,
+      system,
+      phase: switches > 0 ? 'following' : 'copying',
+    }
+  );
+}
 
 interface Circumstances {
   readonly nowMs: number;
@@ -24,11 +38,7 @@ export function moveStatusOf(move: MoveRecord, checkpoint: MoveCheckpoint, aroun
   const isRecent = Math.abs(around.nowMs - checkpoint.atMs) < SILENT_MS;
   const isFollowed = around.isHeld && isRecent && checkpoint.error === null;
   const systems = move.systems.map((system) => ({
-    ...(checkpoint.progress.find((each) => each.system === system) ?? {
-      ...UNREPORTED,
-      system,
-      phase: move.switches > 0 ? ('following' as const) : ('copying' as const),
-    }),
+    ...lastProgressOf(move, checkpoint, system),
     total: move.totals[system],
   }));
   const slowest = PHASES.find((phase) => systems.some((each) => each.phase === phase))!;

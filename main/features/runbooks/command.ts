@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Option, type Command } from 'commander';
-import type { RunbookFileProblem } from '../../../shared/model/runbook-file.ts';
+import type { RunbookFileProblem } from '../../../shared/model/runs/runbook-file.ts';
 import {
   runbookTemplate,
   RUNBOOK_TEMPLATE_NAMES,

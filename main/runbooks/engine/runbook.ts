@@ -7,7 +7,7 @@ import { AppError } from '../../../shared/errors.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { RunbookInfo, RunState } from '../../../shared/model/run.ts';
-import type { CustomRunbookFileRow } from '../../../shared/model/runbook-file.ts';
+import type { CustomRunbookFileRow } from '../../../shared/model/runs/runbook-file.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { findRunbook } from '../../../shared/runbook-id.ts';
 import type { JobContext } from '../../backup/context.ts';

@@ -15,7 +15,7 @@ import {
   type CustomRunbookFileRow,
   type CustomRunbookFilesState,
   type RunbookFileText,
-} from '../../../shared/model/runbook-file.ts';
+} from '../../../shared/model/runs/runbook-file.ts';
 import { ifMissing } from '../../kit/files/missing.ts';
 import { invalidUserFileError, readUserFile } from '../../kit/files/user-file.ts';
 import { parseFailure, type ParseResult } from '../../../shared/input/fault.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { discardAs } from '../../../shared/errors/discard.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
-import type { CustomRunbookFileRow } from '../../../shared/model/runbook-file.ts';
+import type { CustomRunbookFileRow } from '../../../shared/model/runs/runbook-file.ts';
 import { cacheUntilCodeChanges } from '../../kit/files/code-cache.ts';
 import {
   createRunbookLibrary,

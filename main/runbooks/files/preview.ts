@@ -1,6 +1,6 @@
 // A checked file as its reader will see it, before any server is asked: each step once, loops not unrolled, places as written.
 
-import type { CheckedRunbookFile, RunbookPreviewStep } from '../../../shared/model/runbook-file.ts';
+import type { CheckedRunbookFile, RunbookPreviewStep } from '../../../shared/model/runs/runbook-file.ts';
 import type { Runbook } from '../engine/runbook.ts';
 import { conditionComparison, toConditionList } from './conditions.ts';
 import { manualStepAnswers } from './doing.ts';

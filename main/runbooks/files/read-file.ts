@@ -16,7 +16,7 @@ import {
   type Pair,
 } from 'yaml';
 import type { z } from 'zod';
-import type { RunbookFileProblem } from '../../../shared/model/runbook-file.ts';
+import type { RunbookFileProblem } from '../../../shared/model/runs/runbook-file.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { lintFinding, lintMessagePart, schemaFindings, type LintFinding } from './lint/findings.ts';
 import { RunbookFile } from './format.ts';

@@ -18,6 +18,7 @@ import { endSwitch, keepFences } from './fences/keep-fences.ts';
 import type { MoveTurn } from './turn.ts';
 import { isError } from '../../../shared/errors/kinds.ts';
 import type { OpenChannel } from '../../between/move/channel.ts';
+import { lastProgressOf } from '../../between/move/move-status.ts';
 
 const REPORT_EVERY_MS = 1000;
 const FENCES_EVERY_MS = 2000;
@@ -57,9 +58,6 @@ export async function mirroring<Result>(
   const ended = new AbortController();
   const signal = AbortSignal.any([turn.signal, ended.signal]);
   const entries = new Map(Object.entries(saved.entries));
-  const progress = new Map(
-    saved.progress.map((each) => [each.system, { ...each, lagMs: null, pauseMs: null, error: null } as MoveProgress]),
-  );
   const journal = stepJournalOver(
     async (name, value) => void (value === null ? entries.delete(name) : entries.set(name, value)),
     (name) => entries.get(name),
@@ -71,35 +69,35 @@ export async function mirroring<Result>(
       ? target.redis!.asUser(MOVE_USER)
       : target.redis;
   const mirrorOf = (system: MovedSystem): Mirror =>
-    new Mirror({
-      system,
-      open: (system === 'redis' ? openRedisChannel : openMongoChannel) as OpenChannel<unknown>,
-      source,
-      target: {
-        ...target,
-        ...journal,
-        redis: writer,
-        signal,
-        undo: null,
-        untilContinued: async () => signal.throwIfAborted(),
+    new Mirror(
+      {
+        system,
+        open: (system === 'redis' ? openRedisChannel : openMongoChannel) as OpenChannel<unknown>,
+        source,
+        target: {
+          ...target,
+          ...journal,
+          redis: writer,
+          signal,
+          undo: null,
+          untilContinued: async () => signal.throwIfAborted(),
+        },
+        hasLog: { source: !move[from].unlogged.includes(system), target: !move[to].unlogged.includes(system) },
+        doubts: () => turn.move.doubts,
+        toError,
       },
-      hasLog: { source: !move[from].unlogged.includes(system), target: !move[to].unlogged.includes(system) },
-      doubts: () => turn.move.doubts,
-      toError,
-    });
+      lastProgressOf(move, saved, system),
+    );
   const mirrors = move.systems.map(mirrorOf);
 
   async function save(): Promise<void> {
-    for (const mirror of signal.aborted ? [] : mirrors) {
-      const now = mirror.progress();
-      if (now) progress.set(mirror.system, now);
-    }
-    onProgress?.([...progress.values()]);
+    const progress = mirrors.map((mirror) => mirror.progress());
+    onProgress?.(progress);
     const checkpoint = {
       switches: move.switches,
       atMs: Date.now(),
       entries: Object.fromEntries(entries),
-      progress: [...progress.values()],
+      progress,
       error: null,
     };
     // A checkpoint that cannot be written only makes the next start repeat more.
@@ -139,7 +137,6 @@ export async function mirroring<Result>(
       },
     });
   } finally {
-    await save();
     ended.abort(appError('cancelled', 'kit.call-cancelled'));
     await saving;
     await withTimeout(running, { clock: options.clock, timeoutMs: STOPPING_MS }).catch(discardAs('wait-ended'));

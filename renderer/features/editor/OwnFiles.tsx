@@ -3,7 +3,7 @@
 
 import { useState } from 'react';
 import { FilePlus2, Trash2 } from 'lucide-react';
-import type { CustomRunbookFileRow } from '../../../shared/model/runbook-file.ts';
+import type { CustomRunbookFileRow } from '../../../shared/model/runs/runbook-file.ts';
 import { RUNBOOK_TEMPLATE_NAMES } from '../../../shared/model/runs/runbook-templates.ts';
 import { AsyncActionButton } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';

@@ -1,7 +1,7 @@
 // The file as its reader will see it: step by step, in the chosen language. No server was asked for any of this.
 
 import type { ReactNode } from 'react';
-import type { CheckedRunbookFile, RunbookPreviewStep } from '../../../shared/model/runbook-file.ts';
+import type { CheckedRunbookFile, RunbookPreviewStep } from '../../../shared/model/runs/runbook-file.ts';
 import { say, type Language, type Text } from '../../../shared/text.ts';
 import { Code, CodeBlock } from '../../components/Code.tsx';
 import { RunbookEffectLabel, Tag } from '../../components/Health.tsx';

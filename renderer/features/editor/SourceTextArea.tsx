@@ -2,7 +2,7 @@
 // reader and keyboard knows, and Tab leaves it.
 
 import { useRef, type KeyboardEvent, type RefObject } from 'react';
-import type { RunbookFileProblem } from '../../../shared/model/runbook-file.ts';
+import type { RunbookFileProblem } from '../../../shared/model/runs/runbook-file.ts';
 
 export interface SourceTextAreaProps {
   readonly label: string;

@@ -2,7 +2,7 @@
 
 import { useEffect, useEffectEvent, useState } from 'react';
 import type { AppError } from '../../../shared/errors.ts';
-import type { CheckedRunbookFile } from '../../../shared/model/runbook-file.ts';
+import type { CheckedRunbookFile } from '../../../shared/model/runs/runbook-file.ts';
 import { runbookTemplate, RUNBOOK_TEMPLATE_NAMES } from '../../../shared/model/runs/runbook-templates.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useStream } from '../../stores/use-stream.ts';

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { WEEKENDS, type Roadmap } from '../../model/readiness/roadmap.ts';
 import type { ExportedDocument } from '../../model/run.ts';
-import type { RunbookFileProblem } from '../../model/runbook-file.ts';
+import type { RunbookFileProblem } from '../../model/runs/runbook-file.ts';
 import { defineRpcCall, EmptyInput, ProfileIdInput } from '../define.ts';
 import { MAX_FILE_BYTES } from '../../input/file-limits.ts';
 

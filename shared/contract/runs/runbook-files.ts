@@ -6,7 +6,7 @@ import {
   type CheckedRunbookFile,
   type CustomRunbookFilesState,
   type RunbookFileText,
-} from '../../model/runbook-file.ts';
+} from '../../model/runs/runbook-file.ts';
 import { defineRpcCall, EmptyInput, defineRpcStream } from '../define.ts';
 
 const FileName = z.string().min(1).max(100);

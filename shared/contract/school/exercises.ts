@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { defineRpcCall, EmptyInput, defineRpcStream } from '../define.ts';
-import type { RunbookFileProblem } from '../../model/runbook-file.ts';
+import type { RunbookFileProblem } from '../../model/runs/runbook-file.ts';
 import { EXERCISE_LEVELS, type ExerciseList, type SchoolState } from '../../model/school/exercise.ts';
 
 const id = z.string().min(1).max(60);

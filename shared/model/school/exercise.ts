@@ -1,7 +1,7 @@
 // Exercises as screens and the command line see them. Nothing here gives away an answer, a hidden fault or a hint that was not taken.
 
 import type { Wording } from '../../text.ts';
-import type { RunbookFileProblem } from '../runbook-file.ts';
+import type { RunbookFileProblem } from '../runs/runbook-file.ts';
 import type { LabTopologyName } from './class-lab.ts';
 import type { ExerciseAttempt } from './progress.ts';
 

@@ -50,7 +50,7 @@ async function setUp({ row, fault, turn }: Cell, names: readonly string[], open:
   });
   const profiles = [
     profileOf('target', site.profile(link.addressMap)),
-    ...(site.source ? [profileOf('source', site.source)] : []),
+    ...(site.source ? [profileOf('source', site.source(link.addressMap))] : []),
   ];
   for (const { env, saveProfiles } of consoles) {
     Object.assign(env, { MARSAD_REDIS_PASSWORD: undefined, MARSAD_MONGO_PASSWORD: undefined });

@@ -18,10 +18,12 @@ export interface MongoSite extends Site {
   /** The workload's database. Its client follows the primary. */
   readonly db: Db;
   readonly admin: Db;
+  /** The new set of a move. */
+  readonly next?: Pick<MongoSite, 'members' | 'db'>;
 }
 
 interface Options extends MongoWorkloadOptions {
-  readonly other?: 'spare' | 'source';
+  readonly other?: 'spare' | 'source' | 'new';
   /** One member is enough where no server fails. */
   readonly isAboutData?: true;
 }
@@ -54,25 +56,42 @@ export const replicaSet =
     const { version, timeoutMs } = drawn(turn, VERSIONS, ELECTION_TIMEOUTS_MS);
     const { path: program } = await findTestServer(version);
     const shape = isAboutData && !failsServer ? [{}] : [{}, {}, {}];
-    const [set, source, spare] = await Promise.all([
-      servers.mongoSet({ program, args, members: shape, settings: { electionTimeoutMillis: timeoutMs } }),
+    async function startSet(name: string) {
+      const set = await servers.mongoSet({
+        name,
+        program,
+        args,
+        members: shape,
+        settings: { electionTimeoutMillis: timeoutMs },
+      });
+      const [client, primary] = [await set.connect(), await set.primary()];
+      servers.lifetime.add(() => client.close());
+      const members = [primary, ...set.members.filter((member) => member !== primary)];
+      const profile: Site['profile'] = (addressMap) => ({
+        mongo: { seeds: members.map((member) => addressMap[addressOf(member)]), addressMap, replicaSet: name },
+      });
+      return {
+        members,
+        profile,
+        uri: set.uri,
+        db: client.db('workload', { writeConcern: { w: 'majority' } }),
+        admin: client.db('admin'),
+      };
+    }
+    const [set, next, source, spare] = await Promise.all([
+      startSet('test-rs'),
+      kind === 'new' ? startSet('new-rs') : undefined,
       kind === 'source' ? servers.mongoSet({ program, name: 'source', members: [{}] }) : undefined,
       kind === 'spare' ? servers.mongod({ program, args, replicaSet: 'test-rs' }) : undefined,
     ]);
-    const [client, primary] = [await set.connect(), await set.primary()];
-    servers.lifetime.add(() => client.close());
-    const members = [primary, ...set.members.filter((member) => member !== primary)];
+    const clients = { everyMs: 40, kinds: KINDS, ...(next && { standby: { uri: next.uri } }), ...options };
     return {
-      ...{ database: 'mongo', variant: `${version}, electionTimeoutMillis ${timeoutMs}`, timeoutMs, members },
+      ...{ ...set, database: 'mongo', variant: `${version}, electionTimeoutMillis ${timeoutMs}`, timeoutMs },
       other: spare ?? source?.members[0],
-      servers: [...members, ...(spare ? [spare] : [])],
-      workload: await startMongoWorkload({ uri: set.uri }, servers.lifetime, { everyMs: 40, kinds: KINDS, ...options }),
-      db: client.db('workload', { writeConcern: { w: 'majority' } }),
-      admin: client.db('admin'),
-      ...(source && { source: { mongo: { seeds: source.seeds, replicaSet: source.name } } }),
-      profile: (addressMap) => ({
-        mongo: { seeds: members.map((member) => addressMap[addressOf(member)]), addressMap, replicaSet: set.name },
-      }),
+      servers: [...set.members, ...(spare ? [spare] : []), ...(next?.members ?? [])],
+      workload: await startMongoWorkload({ uri: set.uri }, servers.lifetime, clients),
+      ...(source && { source: () => ({ mongo: { seeds: source.seeds, replicaSet: source.name } }) }),
+      ...(next && { next, source: set.profile, profile: next.profile }),
       async lag(replica, ms) {
         await tell(replica as Member, { fsync: 1, lock: true });
         // A member that the run has restarted meanwhile has no lock any more.

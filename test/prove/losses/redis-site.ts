@@ -12,7 +12,7 @@ export type Node = Awaited<ReturnType<TestServers['redisSentinel']>>['sentinels'
 export interface RedisSite extends Site {
   /** The primaries come first, and then their replicas in the same order. */
   readonly nodes: readonly Node[];
-  /** The Sentinels, the empty node that can join a cluster, or the source of a copy. */
+  /** The Sentinels, the empty node that can join a cluster, the source of a copy, or the new cluster of a move. */
   readonly others: readonly Node[];
   /** The path of the server's program. */
   readonly program: string;
@@ -22,7 +22,7 @@ interface Options extends RedisWorkloadOptions {
   /** Of each shard. */
   readonly replicas?: readonly number[];
   readonly settings?: Readonly<Record<string, string>>;
-  readonly other?: 'spare' | 'source';
+  readonly other?: 'spare' | 'source' | 'new';
 }
 
 const VERSIONS = ['redis-7.0', 'redis-8.8', 'valkey-9.1'] as const;
@@ -69,14 +69,22 @@ export const cluster =
   async ({ servers, turn }: Needs): Promise<RedisSite> => {
     const base = await draw(turn, NODE_TIMEOUTS_MS, 'cluster-node-timeout');
     const { program, timeoutMs: nodeTimeoutMs } = base;
-    const { nodes } = await servers.redisCluster({ program, nodeTimeoutMs, replicas, settings });
-    const others = other
-      ? [await servers.redisNode({ program, ...(other === 'spare' && { cluster: { nodeTimeoutMs } }) })]
-      : [];
-    await untilLinked(nodes.slice(3));
-    const workload = await startRedisWorkload({ ports: portsOf(nodes) }, servers.lifetime, options);
-    const source = other === 'source' && { source: { redis: { seeds: others.map(addressOf) } } };
-    return { ...base, ...source, nodes, others, servers: [...nodes, ...others], workload, profile: profileOf(nodes) };
+    const startCluster = async () => (await servers.redisCluster({ program, nodeTimeoutMs, replicas, settings })).nodes;
+    const startNode = async () => [
+      await servers.redisNode({ program, ...(other === 'spare' && { cluster: { nodeTimeoutMs } }) }),
+    ];
+    const [nodes, others] = await Promise.all([
+      startCluster(),
+      other === 'new' ? startCluster() : other ? startNode() : [],
+    ]);
+    await untilLinked([...nodes.slice(3), ...others.slice(3)]);
+    const standby = other === 'new' && { standby: { ports: portsOf(others) } };
+    const workload = await startRedisWorkload({ ports: portsOf(nodes) }, servers.lifetime, { ...options, ...standby });
+    return {
+      ...{ ...base, nodes, others, servers: [...nodes, ...others], workload, profile: profileOf(nodes) },
+      ...(other === 'source' && { source: () => ({ redis: { seeds: others.map(addressOf) } }) }),
+      ...(other === 'new' && { source: profileOf(nodes), profile: profileOf(others) }),
+    };
   };
 
 export async function withSentinels({ servers, turn }: Needs): Promise<RedisSite> {

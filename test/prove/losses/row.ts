@@ -20,8 +20,8 @@ export interface Site {
   readonly workload: Workload;
   /** Its part of a saved connection. */
   profile(addressMap: Readonly<Record<string, string>>): object;
-  /** The same for the connection `source`, from which a copy reads. */
-  readonly source?: object;
+  /** The same for the connection `source`, from which a copy or a move reads. */
+  readonly source?: Site['profile'];
   /** The replica answers, but applies no write for this time. It resolves when the lag has begun. */
   lag(replica: Server, ms: number): Promise<void>;
 }

@@ -4,6 +4,7 @@ import type { Cell } from './cell.ts';
 import { faultsOf } from './faults.ts';
 import * as mongoData from './mongo-data.ts';
 import * as mongoRoles from './mongo-roles.ts';
+import { MOVE_ROWS } from './move.ts';
 import * as redisData from './redis-data.ts';
 import * as redisRoles from './redis-roles.ts';
 import * as slots from './redis-slots.ts';
@@ -27,6 +28,7 @@ export const ROWS: readonly Row[] = [
     mongoData.importFile,
     slots.unheardSlots,
   ],
+  ...MOVE_ROWS,
 ];
 
 export const cellsOf = (seed: number): Cell[] =>

@@ -22,7 +22,9 @@ import { applicationsStep, backupStep } from './aftermath.ts';
 import { readBuilds, sidesOf, switchChecks, type SwitchData } from './checks.ts';
 import { switchOver } from './switch-over.ts';
 
-const RESULT = journalKey<{ readonly pauseMs: number | null; readonly addresses: string }>('switched');
+const RESULT = journalKey<{ readonly target: string; readonly pauseMs: number | null; readonly addresses: string }>(
+  'switched',
+);
 
 export function defineSwitch(id: string, to: MoveSide, folder: string): Runbook {
   return defineRunbook({
@@ -93,14 +95,16 @@ export function defineSwitch(id: string, to: MoveSide, folder: string): Runbook 
     about: ({ from, moveId }: SwitchData) => ({ from, move: moveId }),
     steps: (data: SwitchData) => [...switchChecks(data), switchStep(data), backupStep(data), applicationsStep(data)],
     conclude(_data, run) {
-      const { pauseMs = null, addresses = '' } = run.recorded(RESULT) ?? {};
-      const values = { ...run.plan.title.values, pauseMs: pauseMs ?? 0, addresses };
+      const result = run.recorded(RESULT);
+      if (!result) return undefined;
+      const { pauseMs, ...values } = result;
       const next =
         to === 'new'
           ? [runbookOffer('back', 'move.back'), runbookOffer('finish', 'move.finish')]
           : [runbookOffer('giveUp', 'move.finish')];
       return {
-        sentence: text(pauseMs === null ? 'switch.result.untimed' : 'switch.result', values),
+        sentence:
+          pauseMs === null ? text('switch.result.untimed', values) : text('switch.result', { ...values, pauseMs }),
         views: [{ opens: 'move' }],
         next,
       };
@@ -145,8 +149,8 @@ function switchStep(data: SwitchData): ActStep {
       // The move has been switched back since this run broke off.
       if (turn.move.active !== data.to) throw appError('conflict', 'move.switched-since', {}, { retryable: false });
       await disconnectApplications(turn, otherMoveSide(data.to)).catch(unknownIf(isServerFailure));
-      const addresses = addressesOf((await turn.servers(data.to)).profile, data);
-      await context.record(RESULT, { pauseMs: turn.move.lastSwitch!.pauseMs, addresses });
+      const [{ profile }, { pauseMs }] = [await turn.servers(data.to), turn.move.lastSwitch!];
+      await context.record(RESULT, { target: profile.name, pauseMs, addresses: addressesOf(profile, data) });
       return undefined;
     },
     async cleanUp(context) {
@@ -167,7 +171,7 @@ async function prepareTarget(
   const [source, target] = await Promise.all([turn.servers(otherMoveSide(data.to)), turn.servers(data.to)]);
   for (const system of data.systems)
     await copyAccounts(source, target, system, !turn.move[data.to].unfenced.includes(system));
-  const [crossSlot] = mirrors.flatMap((mirror) => mirror.progress()?.crossSlot ?? []);
+  const [crossSlot] = mirrors.flatMap((mirror) => mirror.progress().crossSlot ?? []);
   const builds = data.systems.includes('mongo') ? await readBuilds(context, data) : null;
   const problem =
     crossSlot && !data.acceptsCrossSlot ? text('copy.crossSlot', crossSlot) : builds?.ok === false && builds.text;

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { FileTrigger } from 'react-aria-components';
 import type { RoadmapChange } from '../../../../shared/contract/readiness/roadmap.ts';
 import { WEEKENDS, nthWorkingDay, type Roadmap, type Weekend } from '../../../../shared/model/readiness/roadmap.ts';
-import type { RunbookFileProblem } from '../../../../shared/model/runbook-file.ts';
+import type { RunbookFileProblem } from '../../../../shared/model/runs/runbook-file.ts';
 import { Button } from '../../../components/Button.tsx';
 import { ConfirmActionDialog, Dialog } from '../../../components/Dialog.tsx';
 import { SegmentedControl, TextField } from '../../../components/Field.tsx';

@@ -1,7 +1,7 @@
 // Runbook files as screens and the command line see them: what stands in them, what is wrong with them, what they would do.
 
-import type { Text } from '../text.ts';
-import type { PlannedCommand, ManualStepAnswer, RunbookInfo, SuggestedRunbook, StepGuide, StepKind } from './run.ts';
+import type { Text } from '../../text.ts';
+import type { PlannedCommand, ManualStepAnswer, RunbookInfo, SuggestedRunbook, StepGuide, StepKind } from '../run.ts';
 
 /** `line` and `column` count from 1. */
 export interface RunbookFileProblem {
