@@ -40,6 +40,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly bench: Bench }>>
   tenfold: () => import('./backup/tenfold.ts'),
   compare: () => import('./backup/compare.ts'),
   'compare-tenfold': async () => ({ bench: (await import('./backup/compare.ts')).tenfold }),
+  move: () => import('./move/bench.ts'),
   refresh: () => import('./backup/refresh.ts'),
   undo: () => import('./backup/undo.ts'),
   archive: () => import('./archive.ts'),
@@ -66,6 +67,8 @@ if (against !== undefined && !runsBothCommits && names.length > 1) {
   process.exit(2);
 }
 if (short) {
+  // It has rows of ten times its usual data, and new servers for each turn.
+  if (chosen.includes('move')) process.env['MARSAD_BENCH_SCALE'] ??= '0.05';
   // These take ten times their usual data.
   process.env['MARSAD_BENCH_SCALE'] ??= names.some((name) => name.includes('tenfold')) ? '0.03' : '0.25';
   process.env['MARSAD_BENCH_TURNS'] ??= '1';
