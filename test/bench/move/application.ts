@@ -20,7 +20,7 @@ export interface Seen {
   readonly perSecond: number;
   /** The longest time in which no write succeeded. */
   readonly silenceMs: number;
-  /** The longest time from the sending of a write to its success. */
+  /** The longest time from the moment when a write was due to its success. */
   readonly waitMs: number;
   /** From the last success on one side to the first on the other. */
   readonly changeoverMs: number | null;
@@ -31,6 +31,8 @@ export interface Seen {
 const RETRY_MS = 10;
 /** A machine that cannot keep the rate gets no ever longer queue. */
 const MOST_QUEUED_SECONDS = 5;
+/** The writes of this time may be unanswered. More would queue in the driver, for a side that may be fenced by then. */
+const SECONDS_IN_FLIGHT = 0.1;
 const FENCED = /NOPERM|User writes blocked/;
 
 const task = workerData as ApplicationTask;
@@ -52,7 +54,7 @@ function startClient(
   let searching: Promise<unknown> | null = null;
 
   /** False if a fence has refused it. */
-  async function attempt(side: number, turn: number, sentMs: number): Promise<boolean> {
+  async function attempt(side: number, turn: number, dueMs: number): Promise<boolean> {
     try {
       await write(side, turn);
     } catch (error) {
@@ -66,30 +68,32 @@ function startClient(
     if (side !== last.side) seen.changeoverMs ??= atMs - last.atMs;
     seen.writes += 1;
     seen.silenceMs = Math.max(seen.silenceMs, atMs - last.atMs);
-    seen.waitMs = Math.max(seen.waitMs, atMs - sentMs);
+    seen.waitMs = Math.max(seen.waitMs, atMs - dueMs);
     last = { side, atMs };
     return true;
   }
 
   /** One refused write tries both sides in turn, and the others wait for it. */
-  async function send(turn: number): Promise<void> {
-    const sentMs = performance.now();
+  async function send(turn: number, dueMs: number): Promise<void> {
     const search = async (): Promise<void> => {
-      while (!(await attempt((active = 1 - active), turn, sentMs))) await sleep(RETRY_MS / 2);
+      while (!(await attempt((active = 1 - active), turn, dueMs))) await sleep(RETRY_MS / 2);
       searching = null;
     };
-    for (;;) {
-      while (searching) await searching;
-      const side = active;
-      if (await attempt(side, turn, sentMs)) return;
-      if (!searching && side === active) return void (await (searching = search()));
-    }
+    await searching;
+    const side = active;
+    if (await attempt(side, turn, dueMs)) return;
+    await (searching || side !== active ? send(turn, dueMs) : (searching = search()));
   }
 
+  const [dueMsOf, mostQueued] = [
+    (turn: number) => startMs + (1000 * turn) / perSecond,
+    MOST_QUEUED_SECONDS * perSecond,
+  ];
   const timer = setInterval(() => {
-    for (const due = ((performance.now() - startMs) / 1000) * perSecond; turns < due; turns += 1) {
-      if (pending.size >= MOST_QUEUED_SECONDS * perSecond) continue;
-      const sending: Promise<void> = send(turns).then(() => void pending.delete(sending));
+    const due = Math.floor(((performance.now() - startMs) / 1000) * perSecond);
+    turns = Math.max(turns, due - mostQueued);
+    for (; turns < due && pending.size < perSecond * SECONDS_IN_FLIGHT; turns += 1) {
+      const sending: Promise<void> = send(turns, dueMsOf(turns)).then(() => void pending.delete(sending));
       pending.add(sending);
     }
   }, 2);

@@ -115,7 +115,7 @@ function underLoad(runs: readonly Pick<Scene, 'before'>[], row: Omit<BenchRow, '
 
 async function switchOver({ marsad, start, follower, ask }: Scene) {
   const switched = await marsad.run('move.switch').ended;
-  const seen = await ask('look');
+  const seen = await ask('stop');
   for (const system of SYSTEMS)
     assert.notEqual(seen[system].changeoverMs, null, `The clients of ${system} have not arrived.`);
   const pauseOf = () => statusOf(follower)?.lastSwitch?.pauseMs ?? null;
@@ -176,10 +176,10 @@ export async function* tenfoldRows(): AsyncGenerator<BenchRow> {
 /** The next follower starts at once, as under a service manager. It follows when the target has a write that was made after the kill. */
 async function killFollower({ redis, mongo, marsad, follower }: Scene) {
   const coldWrites = async (): Promise<string> => {
-    const { insert, update, remove } = (await mongo[1].client.db('admin').command({ top: 1 }))['totals'][
-      'bench.orders_1'
-    ];
-    return [insert, update, remove].map(({ count }) => count).join();
+    const { totals } = await mongo[1].client.db('admin').command({ top: 1 });
+    const { insert, update, remove } = totals['bench.orders_1'];
+    // A collection that is dropped and copied again has the same counts, but other times.
+    return JSON.stringify([insert, update, remove]);
   };
   const writesBefore = await coldWrites();
   const killedMs = performance.now();
