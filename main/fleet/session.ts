@@ -215,6 +215,7 @@ export function createSession(options: SessionOptions): Session {
         : readers.collections.read(0, signal),
       readers.apps.read(isFirst ? deadlineMs : APPS_DEADLINE_MS, signal),
       readers.heartbeat.read(isFirst ? deadlineMs : APPS_DEADLINE_MS, signal),
+      recollection.readMove(),
     ]);
     if (signal.aborted) return;
     if (ofBackups.kind === 'read') backupSets.update(() => (sets = ofBackups.reading));

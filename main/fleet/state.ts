@@ -25,6 +25,7 @@ import {
   type ProblemRule,
   type ProblemRuleContext,
 } from './areas/finding.ts';
+import { moveProblems } from './move/move-problems.ts';
 import { scheduleProblems } from './areas/schedule-problems.ts';
 import { customAlertRuleProblems } from './areas/own-rules.ts';
 import { MONGO_FLEET_AREA } from './areas/mongo/mongo.ts';
@@ -125,6 +126,7 @@ export function withFleetProblems(state: FleetState, known: BackupProblemContext
     unreachableProblems,
     scheduleProblems,
     halfDoneRunProblems,
+    moveProblems,
     clockProblems,
     customAlertRuleProblems,
     outlookProblems,

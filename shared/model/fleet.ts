@@ -17,6 +17,7 @@ import {
 } from './health.ts';
 import type { FiguresRow, RedisNode, RedisSummary } from './redis.ts';
 import type { MongoCollection, MongoMember, MongoSummary } from './mongo.ts';
+import type { MovedSystem } from './move.ts';
 import type { TimelineMark } from './timeline.ts';
 import { isError } from '../errors/kinds.ts';
 
@@ -63,6 +64,16 @@ export interface FleetPollTick {
 /** Whose most lookups are. `cache`: they may be a cache's. Only then does a low hit rate ask for attention. */
 export type LookupOwner = 'cache' | 'other' | 'unknown';
 
+/** What a move to new servers means for one of its connections. */
+export interface FleetMove {
+  /** By the marks on the servers, or by the record of this machine. */
+  readonly fenced: readonly MovedSystem[];
+  /** These also include a fence that was just lifted, whose refusals the counters still show. */
+  readonly refusing: readonly MovedSystem[];
+  /** `profileId` is the new connection. */
+  readonly trouble?: { readonly kind: 'unfollowed' | 'stuck' | 'broken-switch'; readonly profileId: string };
+}
+
 export interface FleetState {
   readonly profile: FleetProfile;
   readonly clock: FleetPollTick;
@@ -99,6 +110,7 @@ export interface FleetState {
   readonly sharedSymptoms?: readonly TrafficSymptom[];
   /** It is looked into only while the hit rate is low, and is `unknown` until then. */
   readonly lookupOwner?: LookupOwner;
+  readonly move?: FleetMove;
   /** A probe or a measurement is under way, which may find a problem or its cause. */
   readonly isDiagnosing?: boolean;
   /** The newest 200, by id. */
@@ -131,6 +143,14 @@ export function fleetHealth({ clock, redis, mongo, backups, problems }: FleetSta
     (worst, part) => (part === null ? worst : worseHealth(worst, part.health)),
     'healthy',
   );
+}
+
+/** The databases whose servers have the marks of a move's fence. */
+export function fencedSystems({ redis, mongoMembers }: FleetState): readonly MovedSystem[] {
+  return [
+    ...(redis?.hasMoveFence ? (['redis'] as const) : []),
+    ...(Object.values(mongoMembers).some(({ writeBlock }) => writeBlock?.isOfMove) ? (['mongo'] as const) : []),
+  ];
 }
 
 /** False while none of the servers can be read: then nothing can be said of what is not named as a problem. */

@@ -176,6 +176,11 @@ export interface ProblemFacts {
 }
 
 /** Something that is wrong now: a sentence, its cause, and the runbook that helps. */
+export interface MoveFenceMark {
+  /** The ACL users have the fence of a move. */
+  readonly hasMoveFence?: true;
+}
+
 export interface Problem {
   readonly id: string;
   readonly kind: ProblemKind;

@@ -81,8 +81,8 @@ export interface MongoMember {
   readonly compatibility?: { readonly version: string; readonly isChanging: boolean };
   /** db.fsyncLock() holds it: it neither writes nor replicates. */
   readonly isFsyncLocked?: true;
-  /** setUserWriteBlockMode is on. */
-  readonly writeBlock?: { readonly reason: string | null };
+  /** setUserWriteBlockMode is on. `isOfMove`: it has the mark of a move's fence. */
+  readonly writeBlock?: { readonly reason: string | null; readonly isOfMove?: true };
   /** It closed this console's connections as soon as they were opened. */
   readonly closesConnections?: true;
   readonly refusals?: readonly MongoClientRejection[];

@@ -5,14 +5,14 @@ import { memoiseByObject } from '../once-per.ts';
 import { MAX_FAILOVER_LAG_BYTES, MAX_FAILOVER_LAG_MS } from '../readings/reading.ts';
 import { REDIS_READINGS, type RedisFigure, type RedisFigures } from '../readings/redis.ts';
 import type { SlotRange } from '../slots.ts';
-import { isStillInTopology, type Health, type Disagreement, type TrafficReport } from './health.ts';
+import { isStillInTopology, type Health, type Disagreement, type MoveFenceMark, type TrafficReport } from './health.ts';
 import type { SentinelGroup } from '../sentinel.ts';
 import type { Wording } from '../text.ts';
 import { rowsOfTable } from '../wire/table.ts';
 
 export type RedisMode = 'cluster' | 'standalone';
 
-export interface RedisSummary extends Disagreement, TrafficReport {
+export interface RedisSummary extends Disagreement, TrafficReport, MoveFenceMark {
   readonly mode: RedisMode;
   readonly health: Health;
   /** `cluster_state` as most nodes say it; a standalone server is `ok` while it serves. */

@@ -2,7 +2,8 @@
 
 import { Option, type Command } from 'commander';
 import type { LeaseHolder } from '../../../shared/contract/runs.ts';
-import type { FleetState } from '../../../shared/model/fleet.ts';
+import { fencedSystems, type FleetState } from '../../../shared/model/fleet.ts';
+import { SYSTEM_LABELS } from '../../../shared/model/move.ts';
 import type { FleetSubsystem } from '../../../shared/model/health.ts';
 import { MONGO_FIGURES } from '../../../shared/model/mongo.ts';
 import { REDIS_FIGURES } from '../../../shared/model/redis.ts';
@@ -190,6 +191,9 @@ function boardLines(
   draw: TerminalRenderer,
 ): readonly string[] {
   const { name, environment, readOnly } = fleet.profile;
+  const fenced = fencedSystems(fleet)
+    .map((system) => SYSTEM_LABELS[system])
+    .join(', ');
   const hasStore = Object.keys(sets.stores).length > 0;
   const area = (of: FleetSubsystem, lines: () => readonly string[]) => areaLines(fleet, of, draw, lines);
   const facts = ({ about, figures, details }: ServerFacts) => [
@@ -200,6 +204,7 @@ function boardLines(
   return [
     styleTerminalText('bold', escapeForTerminal(`${name} (${environment}${readOnly ? ', read-only' : ''})`)),
     fleetSummary(fleet).map(draw.say).join(' '),
+    ...(fenced ? [t('fleet.fenced', { systems: fenced })] : []),
     ...(fleet.unreadEvents ? [t('fleet.unreadEvents', { events: fleet.unreadEvents })] : []),
     '',
     ...draw.section('fleet.problems', problemLines(fleet, verdicts, draw)),

@@ -85,7 +85,9 @@ export function problemFinding(
     ...(cause !== undefined && { variant: cause }),
     subject: { ...(subject !== undefined && { id: subject }), ...(typeof server === 'string' && { server }) },
     facts: facts ?? {},
-    area: /^(?:schedule|run|clock)\./.test(kind) ? 'operations' : (kind.split('.', 1)[0] as ProblemFinding['area']),
+    area: /^(?:schedule|run|move|clock)\./.test(kind)
+      ? 'operations'
+      : (kind.split('.', 1)[0] as ProblemFinding['area']),
     health,
     title: text(`problem.${kind}.title`, values),
     cause: text(cause === undefined ? `problem.${kind}.cause` : `problem.${kind}.cause.${cause}`, values),

@@ -5,6 +5,7 @@ import { syncSourcesOf } from '../../../shared/model/mongo.ts';
 import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
 import type { ProblemFinding } from '../areas/finding.ts';
+import { isEffectOfMove } from '../move/move-problems.ts';
 import { cluesAbout } from './clues.ts';
 import { subjectOfProblem, type DiagnosisInput, type ServerViews, otherwise, serverOfProblem } from './evidence.ts';
 import {
@@ -36,7 +37,9 @@ function readable(evidence: DiagnosisInput): DiagnosisInput {
 
 export function findCauses(evidence: DiagnosisInput): readonly ProblemFinding[] {
   const known = readable(evidence);
-  const found = Object.values(DIAGNOSIS_TABLE).flatMap(({ find }) => find?.(known) ?? []);
+  const found = Object.values(DIAGNOSIS_TABLE)
+    .flatMap(({ find }) => find?.(known) ?? [])
+    .filter((cause) => !isEffectOfMove(cause, known.state));
   // A server that is asked under two names gives the same finding twice.
   return found.filter(({ id }, place) => found.findIndex((other) => other.id === id) === place);
 }
@@ -59,7 +62,7 @@ export function diagnose(
       lostCursors,
       unstablePrimaries,
     ].flatMap((find) => find(readable(evidence))),
-  ];
+  ].filter((problem) => !isEffectOfMove(problem, evidence.state));
   return withSharedSuspects(explain(symptoms, evidence, earlier), evidence.state);
 }
 

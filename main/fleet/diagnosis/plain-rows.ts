@@ -67,6 +67,9 @@ export const PLAIN_ROWS = {
   'schedule.may-be-blocked': { priority: 'worsening', alert: notify(5) },
   'schedule.failed': { priority: 'worsening', alert: notify(5) },
   'run.half-done': { priority: 'risk', alert: notify(5) },
+  'move.broken-switch': { priority: 'outage', alert: page(30) },
+  'move.unfollowed': { priority: 'risk', alert: notify(5) },
+  'move.stuck': { priority: 'risk', alert: notify(5) },
   'clock.ahead': { priority: 'worsening', alert: null },
   'clock.behind': { priority: 'worsening', alert: null },
 } satisfies DiagnosisTable;

@@ -20,7 +20,8 @@ import { belongsToTopology } from './symptoms/outsiders.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { MongoAccess } from '../../servers/mongo/mongo-access.ts';
 import type { PollTick } from '../areas/area.ts';
-import { isUnclaimedEffect } from './symptoms/tally-events.ts';
+import { MoveWatch, type ReadMove } from '../move/move-watch.ts';
+import { isByCommand, isUnclaimedEffect } from './symptoms/tally-events.ts';
 import { TallyWatch, type BeyondRuns } from './symptoms/tally-watch.ts';
 
 export interface RecollectionSources extends Pick<ServerContext, 'redis' | 'readDeclarations'> {
@@ -33,6 +34,7 @@ export interface RecollectionSources extends Pick<ServerContext, 'redis' | 'read
   readonly memory?: BoardMemory;
   /** What runs are doing to the servers now. */
   readonly work?: () => RunTopologyChanges;
+  readonly readMove?: ReadMove;
   readonly alertsOnDataLoss?: () => boolean;
   /** Hears of bugs: a tick that threw. */
   readonly report: (error: unknown) => void;
@@ -51,6 +53,7 @@ const SHARES_FROM_TICK = 6;
 export class Recollection {
   readonly #sources: RecollectionSources;
   readonly #ended = new AbortController();
+  readonly #move = new MoveWatch();
   #timeline: BackupTimelineReader | undefined;
   #losses: readonly TimelineMark[] | undefined;
   #unreadEvents = 0;
@@ -74,10 +77,16 @@ export class Recollection {
     );
   }
 
+  /** Never rejects. */
+  async readMove(): Promise<void> {
+    this.#move.status = await this.#sources.readMove?.().catch((error: unknown) => void this.#sources.report(error));
+  }
+
   /** Takes in a poll. */
   notice(poll: Pick<PollTick, 'redis' | 'mongo'>, state: FleetState): void {
     const [{ memory, mongo, lifetime, report }, { atMs }] = [this.#sources, state.clock];
     if (memory === undefined) return;
+    this.#move.notice(state);
     for (const area of ['redis', 'mongo'] as const) {
       const outcome = poll[area];
       if (outcome.kind !== 'read') continue;
@@ -101,6 +110,7 @@ export class Recollection {
 
   readonly #beyondRuns: BeyondRuns = async (loss, sinceMs) => {
     const { backups, profile, clock } = this.#sources;
+    if (isByCommand(loss) && this.#move.wasFenced(loss.area, loss.fromMs, loss.atMs)) return undefined;
     const { lossBeyondRuns, readRecentChangeNotes } = await import('../../backup/run-notes.ts');
     return lossBeyondRuns(
       await readRecentChangeNotes(backups, profile.id, { atMs: sinceMs, toMs: loss.atMs }, clock),
@@ -169,7 +179,10 @@ export class Recollection {
     for (const each of outsiders)
       if (outside && belongsToTopology(each, outside, state)) memory.dismissServer(each.address).catch(report);
     const losses = this.#losses?.filter(
-      (loss) => loss.atMs > (memory.dismissed()[`${loss.database}.data-lost`] ?? 0) && !isRestoredSince(restores, loss),
+      (loss) =>
+        loss.atMs > (memory.dismissed()[`${loss.database}.data-lost`] ?? 0) &&
+        !isRestoredSince(restores, loss) &&
+        !this.#move.wasFenced(loss.database, loss.atMs),
     );
     const nowMs = state.clock.atMs;
     const tallyEvents = memory.events().filter((event) => {
@@ -181,6 +194,7 @@ export class Recollection {
             memory.dismissed()[`${area}.${kind === 'cursors-lost' ? kind : 'data-deleted'}`] ?? 0,
           ) &&
         !isRestoredSince(restores, { database: area, atMs }) &&
+        !(isByCommand(event) && this.#move.wasFenced(area, fromMs, atMs)) &&
         !(kind === 'new-primary' && labUndoneMs && labUndoneMs + POLL_MS >= fromMs) &&
         !(kind === 'dropped' && isScratch && names?.every(isScratch)) &&
         !changing.some(
@@ -189,10 +203,12 @@ export class Recollection {
         )
       );
     });
+    const [{ move: _before, ...rest }, move] = [state, this.#move.ofBoard(nowMs)];
     return {
-      ...state,
+      ...rest,
       outsiders,
       tallyEvents,
+      ...(move && { move }),
       lookupOwner: this.#lookups.owner,
       sharedSymptoms: this.#sharedSymptoms(nowMs),
       dismissedMs: memory.dismissed(),

@@ -8,6 +8,7 @@ import type { SessionOptions } from '../session.ts';
 import { startsReadOnly } from './profile-rules.ts';
 import type { DeploymentOptions } from '../../backup/catalogue.ts';
 import { loadDatabaseDrivers, type DatabaseAccesses } from '../connections.ts';
+import { createMoveReader } from '../move/move-watch.ts';
 import { originOf } from './known-servers.ts';
 
 type Basics = Omit<SessionOptions, 'redis' | 'mongo' | 'onTick'>;
@@ -67,6 +68,7 @@ export function commonSessionOptionsFactory(
       labUndoneMs: options.lab.undoneMs?.(one.id),
       isScratch: (namespace: string) => options.lab.isScratch?.(one.id, namespace) === true,
     }),
+    readMove: createMoveReader(options.host.paths.data, one.id, report),
     schedules: () => schedulesOf(find(one.id) ?? one),
     scheduledBackups: () => options.scheduledBackupsOf?.(one) ?? [],
     readDeclarations: async () => (await options.declarationsOf?.(one.id)) ?? [],

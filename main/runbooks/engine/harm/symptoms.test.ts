@@ -20,7 +20,7 @@ function sampleOf(replica: Partial<RedisNode>, users: readonly string[] | null =
   comparison.compare(0, Object.values(reading.nodes), (id) =>
     id === nodeId(0) ? parseAclList([USER]) : users && parseAclList([...users]),
   );
-  const state = withRedis({ ...reading, summary: { ...reading.summary, unevenUsers: comparison.found } });
+  const state = withRedis({ ...reading, summary: { ...reading.summary, ...comparison.summary } });
   const board = withFleetProblems(state, wellBackups);
   return { area: 'redis', atMs: 0, board, servers: [], stock: null, users: comparison.ofAllNodes };
 }

@@ -170,7 +170,7 @@ function rowOf(
     ...facts,
     ...obstacles,
     ...(config?.tags !== undefined && { tags: config.tags }),
-    health: Object.keys(obstacles).length > 0 ? 'attention' : memberHealth(facts, lagMs),
+    health: isObstructed(obstacles) ? 'attention' : memberHealth(facts, lagMs),
     lastSeenMs: member.lastSeenMs,
     cutOffHere: isCutOffHere(member, set),
     ...(member.closesConnections === true && { closesConnections: true }),
@@ -198,9 +198,15 @@ function obstaclesIn(answer: MemberPollResult): Pick<MongoMember, 'isFsyncLocked
   const writeBlock = serverStatus === null ? null : parseUserWriteBlock(serverStatus);
   return {
     ...(isFsyncLocked && { isFsyncLocked }),
-    ...(writeBlock !== null && { writeBlock }),
+    ...(writeBlock !== null && { writeBlock: { ...writeBlock, ...(answer.hasMoveFence && { isOfMove: true }) } }),
     ...(refusals.length > 0 && { refusals }),
   };
+}
+
+/** The fence of a move is meant, and so are the writes that it refuses. */
+function isObstructed({ isFsyncLocked, writeBlock, refusals = [] }: ReturnType<typeof obstaclesIn>): boolean {
+  if (isFsyncLocked) return true;
+  return writeBlock?.isOfMove ? refusals.some(({ kind }) => kind !== 'writes') : Boolean(writeBlock ?? refusals[0]);
 }
 
 function isHeardByTheSet({ isUp, lastHeardMs, state }: MemberStatus): boolean {

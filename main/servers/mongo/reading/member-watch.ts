@@ -21,6 +21,7 @@ import {
 } from '../errors.ts';
 import { closeMongoClient, createGuardedMongoClient } from '../wire/guarded-client.ts';
 import { marsadOpcounters, type OpcounterValues } from '../wire/own-operations.ts';
+import { MARSAD_DATABASE } from '../mongo-access.ts';
 import type { RefusedCommands } from '../rights.ts';
 import { HostMetricsPoller, EMPTY_HOST_METRICS, type HostMetrics } from './machine.ts';
 import { decodeLazily } from './lazy-reply.ts';
@@ -29,6 +30,7 @@ import { ClientRefusalWatch, writeCommandCount } from './refusals.ts';
 import {
   parseHelloReply,
   parseReplicaSetStatus,
+  parseUserWriteBlock,
   subdocumentOf,
   type MongoHelloReply,
   type ReplicaSetStatus,
@@ -54,6 +56,7 @@ export interface MemberPollResult extends RunningWork {
   readonly certificateMs: number | null;
   readonly clockAheadMs?: number;
   readonly refusals?: readonly MongoClientRejection[];
+  readonly hasMoveFence?: boolean;
 }
 
 export interface MongoMemberWatchOptions {
@@ -87,6 +90,7 @@ export class MongoMemberWatch extends ServerPoller<MemberPollResult, { readonly 
   #certificate: CertificateValidity | null = null;
   #certificateSeenMs = 0;
   #isLookingAnew = false;
+  #isMarkRefused = false;
 
   constructor({ host, options, isArbiter, setName, clock, wayFailure }: MongoMemberWatchOptions) {
     super(errorPart('server.mongo', { where: host }), clock);
@@ -169,9 +173,25 @@ export class MongoMemberWatch extends ServerPoller<MemberPollResult, { readonly 
       if (serverStatus === null) return answer;
       // One after the other: a member at its connection limit has no further connection to give.
       const refusals = await this.#refusals.read(serverStatus, atMs);
-      return { ...answer, refusals, ...(await this.#work.read(serverStatus, atMs)) };
+      const isBlocked =
+        ['PRIMARY', 'SECONDARY'].includes(answer.hello.state) && parseUserWriteBlock(serverStatus) !== null;
+      const hasMoveFence = isBlocked && (await this.#hasMarkOfMove());
+      return { ...answer, refusals, hasMoveFence, ...(await this.#work.read(serverStatus, atMs)) };
     } catch (error) {
       throw toMongoError(error, this.host);
+    }
+  }
+
+  /** False also for a user who may not read it. */
+  async #hasMarkOfMove(): Promise<boolean> {
+    if (this.#isMarkRefused) return false;
+    try {
+      const fences = this.client.db(MARSAD_DATABASE).collection<{ _id: string }>('fences');
+      return (await fences.findOne({ _id: 'move' }, { maxTimeMS: SERVER_DOWN_AFTER_MS })) !== null;
+    } catch (error) {
+      if (!isRefused(error)) throw error;
+      this.#isMarkRefused = true;
+      return false;
     }
   }
 

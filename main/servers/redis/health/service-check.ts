@@ -6,7 +6,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { RedisClientRejection } from '../../../../shared/model/redis.ts';
 import { SERVER_DOWN_AFTER_MS } from '../../connect/server-watch.ts';
 import { parseAclList } from '../acl/acl-user.ts';
-import type { AclUsers } from '../acl/user-differences.ts';
+import { hasMoveFence, type AclUsers } from '../acl/user-differences.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
 import {
@@ -77,6 +77,7 @@ export class NodeServingCheck {
   /** By the name of the question. */
   readonly #refusedAtMs = new Map<string, number>();
   #ownDenials = 0;
+  #isDeniedByMove = false;
   #changes: number | null = null;
   #listedMs = -Infinity;
   /** How many clients were blocked when CLIENT LIST last showed that none of them was paused. */
@@ -115,7 +116,7 @@ export class NodeServingCheck {
     else if (isLongPause) byState.push({ code: 'PAUSE', evidence: 'state' });
     const counted = this.#counter.refusals().filter(({ code }) => !byState.some((known) => known.code === code));
     return {
-      refusals: [...byState, ...(await this.#withUsers(counted))],
+      refusals: [...byState, ...(await this.#withUsers(await this.#withoutMoveFence(counted)))],
       isUndecided: byState.length === 0 && (this.#counter.isUndecided || isPaused),
       hasFailureCounts: refusalsAndEvictionsIn(info) > 0,
       isBusy: (numericInfoField(info, 'instantaneous_ops_per_sec') ?? 0) >= MIN_BUSY_OPS_PER_SECOND,
@@ -186,6 +187,14 @@ export class NodeServingCheck {
     const isPaused = hasPausedClient(String(list));
     this.#blockedByChoice = isPaused ? 0 : blocked;
     return isPaused;
+  }
+
+  /** The fence of a move is meant to refuse. Once it is lifted, the counter still tells of its refusals for a while. */
+  async #withoutMoveFence(refusals: readonly RedisClientRejection[]): Promise<readonly RedisClientRejection[]> {
+    const others = refusals.filter(({ code }) => code !== 'NOPERM');
+    if (others.length === refusals.length) this.#isDeniedByMove = false;
+    else this.#isDeniedByMove ||= hasMoveFence((await this.users()) ?? new Map());
+    return this.#isDeniedByMove ? others : refusals;
   }
 
   /** Adds who is refused, as ACL LOG tells it. A name that was refused only once may be a typing error, and is left out. */

@@ -6,10 +6,11 @@ import {
   isDataBearingPrimary,
   replicaFailoverReadiness,
   type RedisNode,
+  type RedisSummary,
   type AclUserMismatch,
   type AclUsersOfNodes,
 } from '../../../../shared/model/redis.ts';
-import { inconsistentAclUsers, type AclUsers } from '../acl/user-differences.ts';
+import { hasMoveFence, inconsistentAclUsers, type AclUsers } from '../acl/user-differences.ts';
 
 const EVERY_MS = { usual: 5000, largeFleet: 60_000, urgent: 500 } as const;
 
@@ -29,14 +30,18 @@ export class AclUserComparison {
   #comparedMs = -Infinity;
   #liveNodes = 0;
   #found: readonly AclUserMismatch[] = [];
+  #hasMoveFence = false;
   #ofAllNodes: AclUsersOfNodes = { nodes: [], differences: [] };
 
   get ofAllNodes(): AclUsersOfNodes {
     return this.#ofAllNodes;
   }
 
-  get found(): readonly AclUserMismatch[] {
-    return this.#found;
+  get summary(): Pick<RedisSummary, 'unevenUsers' | 'hasMoveFence'> {
+    return {
+      ...(this.#found.length > 0 && { unevenUsers: this.#found }),
+      ...(this.#hasMoveFence && { hasMoveFence: true }),
+    };
   }
 
   /** A difference is checked often, so that it clears as soon as it is repaired. So is a reading by which a run decides. */
@@ -60,6 +65,7 @@ export class AclUserComparison {
     const compared = read.filter(
       ({ node }) => isDataBearingPrimary(node) || replicaFailoverReadiness(node) === 'ready',
     );
+    if (read.length > 0) this.#hasMoveFence = read.some(({ users }) => hasMoveFence(users));
     const differences = inconsistentAclUsers(read);
     this.#ofAllNodes = { nodes: read.map(({ server }) => server), differences };
     // Versions spell the same rules differently.

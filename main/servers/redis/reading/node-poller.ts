@@ -159,7 +159,7 @@ export class NodePoller {
       summary: {
         ...reading.summary,
         ...redisClocksOff(nodes),
-        ...(this.#users.found.length > 0 && { unevenUsers: this.#users.found }),
+        ...this.#users.summary,
         ...(this.sentinels !== null && { sentinel: this.sentinels.group() }),
       },
       hints: redisHints(nodes, maps),

@@ -3,6 +3,7 @@
 import { advise, adviceById } from '../../../../../shared/advice/advice.ts';
 import type { ProbeRequestResponse, SecurityFix } from '../../../../../shared/model/readiness/security.ts';
 import { appError } from '../../../../kit/app-error.ts';
+import { unfencedUsers } from '../../../../runbooks/move/fences/redis-fence.ts';
 import { parseAclList, type AclUser } from '../../../../servers/redis/acl/acl-user.ts';
 import { parseCommandInfo } from '../../../../servers/redis/guard.ts';
 import { parseInfo } from '../../../../servers/redis/reading/parse-info.ts';
@@ -73,7 +74,8 @@ function readingsOf(redis: RedisAccess, nodeId: string, signal: AbortSignal) {
   return {
     send,
     info: memoiseAsync(async () => parseInfo(String(await send('INFO', 'server')))),
-    users: memoiseAsync(async () => [...parseAclList(await send('ACL', 'LIST')).values()]),
+    /** A move's fence is temporary, and its users are copies of these. */
+    users: memoiseAsync(async () => [...unfencedUsers(parseAclList(await send('ACL', 'LIST'))).values()]),
     /** Null: this version has no such setting. */
     async setting(name: string): Promise<string | null> {
       const pair = await send('CONFIG', 'GET', name);
