@@ -107,7 +107,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const masks = new MaskFiles(host);
   const alertRules = await createAlertRules(inSettings);
   const outlooks = new Map<string, readonly CapacityForecast[]>();
-  const lab = await createLabService({ paths, clock, lifetime, report });
+  const lab = await createLabService({ paths, clock, lifetime, report, profiles });
   const labs = mergeLabProfileSources(lab, managedLab);
 
   const isOfLab = (profileId: string): boolean => labs.profiles().some(({ id }) => id === profileId);

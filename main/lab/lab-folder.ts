@@ -36,6 +36,8 @@ export const LabRecord = z.object({
   sentinelProfile: Profile.optional(),
   /** Of the servers that ask for a login; absent where nobody asked for them. */
   secure: z.strictObject({ profile: Profile, secrets: Secrets }).optional(),
+  /** Of the empty servers for a move; absent where nobody asked for them. */
+  newServers: z.strictObject({ profile: Profile, startedMs: z.number() }).optional(),
   servers: z.array(LabServer),
 });
 export type LabRecord = z.infer<typeof LabRecord>;

@@ -8,7 +8,7 @@ import { discardAs } from '../../shared/errors/discard.ts';
 import { appError } from '../kit/app-error.ts';
 import { processIdentityOf, ownProcessIdentity } from '../kit/process/process-identity.ts';
 import { writeLabRecord, type LabProgress, type LabRecord, type ReportLabProgress } from './lab-folder.ts';
-import { labProfile, startLabSentinels, startLabServers } from './lab-servers.ts';
+import { labProfile, startLabSentinels, startLabServers, type LabServers } from './lab-servers.ts';
 import type { SupervisorOptions } from './lab-shape.ts';
 import { labWords } from './lab-words.ts';
 import { createLabLoadSwitch, type LabLoadSwitch } from './load/load-switch.ts';
@@ -25,6 +25,11 @@ const SHUTDOWN_MS = 20_000;
 
 type Load = LabRecord['load'];
 
+interface Started {
+  readonly servers: LabServers;
+  readonly load: LabLoadSwitch | null;
+}
+
 function createLab(folder: string, supervision: SupervisorCallbacks): SupervisedLab {
   const spawned = new Map<string, ServerHandle>();
   const progress: LabProgress[] = [];
@@ -32,7 +37,8 @@ function createLab(folder: string, supervision: SupervisorCallbacks): Supervised
   let record: LabRecord = { status: 'starting', keeper, load: 'off', keep: false, profile: null, servers: [] };
   let writing: Promise<unknown> = Promise.resolve();
   let options: SupervisorOptions | undefined;
-  let started: Promise<LabLoadSwitch | null> | undefined;
+  let started: Promise<Started> | undefined;
+  let newServers: Promise<void> | undefined;
   let sentinels: Promise<void> | undefined;
   let secure: Promise<void> | undefined;
 
@@ -61,18 +67,18 @@ function createLab(folder: string, supervision: SupervisorCallbacks): Supervised
     });
   }
 
-  async function start(wanted: SupervisorOptions, load: Load): Promise<LabLoadSwitch | null> {
+  async function start(wanted: SupervisorOptions, load: Load): Promise<Started> {
     const servers = await startLabServers({ folder, options: wanted, report, onSpawn, nowMs: Date.now() });
-    const theLoad = wanted.scratch ? null : createLabLoadSwitch(servers, wanted.size);
+    const theLoad = wanted.scratch ? null : createLabLoadSwitch(servers, wanted.size, supervision.report);
     await theLoad?.set(load);
     report('load', 'done', labWords(load === 'on' ? 'loadOn' : 'loadOff'));
     if (record.status === 'starting') await update({ status: 'ready', profile: labProfile(folder, servers), load });
-    return theLoad;
+    return { servers, load: theLoad };
   }
 
   async function ready() {
     if (!started || !options) throw appError('not_found', 'lab.no-lab-running');
-    return { load: await started, context: { folder, options, report, onSpawn } };
+    return { ...(await started), context: { folder, options, report, onSpawn } };
   }
 
   const methods = {
@@ -107,6 +113,16 @@ function createLab(folder: string, supervision: SupervisorCallbacks): Supervised
         throw appError('unreachable', 'lab.no-login-servers', { folder }, { retryable: false });
       });
       await secure;
+    },
+    async startNew(): Promise<void> {
+      const { servers: old, load, context } = await ready();
+      const { startNewLabServers } = await import('./new-servers.ts');
+      const startedMs = Date.now();
+      newServers ??= startNewLabServers({ ...context, nowMs: startedMs }, old).then(({ servers, profile }) => {
+        load?.addSide(servers);
+        return update({ newServers: { profile, startedMs } });
+      });
+      await newServers;
     },
     /** Starts the server on that port if it is down. `stopsFirst`: stops one that runs, as an operator does. */
     async restart(port: number, stopsFirst: boolean): Promise<void> {

@@ -61,6 +61,8 @@ export interface LabStartContext {
   readonly report: ReportLabProgress;
   readonly onSpawn: (server: ServerHandle) => void;
   readonly nowMs: number;
+  /** They get no sample data. */
+  readonly staysEmpty?: true;
 }
 
 /** Throws only when nothing at all could be started. */
@@ -139,7 +141,7 @@ async function startSentinels(context: Omit<LabStartContext, 'nowMs'>): Promise<
 }
 
 /** As many servers as ports: half of the nodes primaries with a replica each, and plain members. */
-function demoShape({ redisPorts, mongoPorts }: SupervisorOptions): LabTopology {
+export function demoShape({ redisPorts, mongoPorts }: SupervisorOptions): LabTopology {
   const replicas = Array.from({ length: Math.ceil(redisPorts.length / 2) }, () => 1);
   const members = mongoPorts.map(() => ({}));
   return {
@@ -186,7 +188,7 @@ async function startAndFillRedis(
     report('redis-cluster', 'done', labWords('clusterUp'));
     return { mode: 'cluster', seeds, port: ports[0]! };
   });
-  if (redis && options.scratch === null)
+  if (redis && options.scratch === null && !context.staysEmpty)
     await tryLabStartupPhase('seed-redis', report, () => fillRedis(redis, options, report));
   return redis;
 }
@@ -230,7 +232,7 @@ async function startAndFillMongo(
     report('mongo-primary', 'done', labWords('elected', { server: seeds[0]!, name }));
     return { seeds, setName: name, uri };
   });
-  if (mongo && options.scratch === null)
+  if (mongo && options.scratch === null && !context.staysEmpty)
     await tryLabStartupPhase('seed-mongo', report, () => fillMongo(mongo, context));
   return mongo;
 }

@@ -7,16 +7,19 @@ import { discardAs } from '../../shared/errors/discard.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { LabProfileSource } from '../fleet/profiles/lab-profile.ts';
 import type { HostPaths } from '../kit/host.ts';
+import type { ProfileStore } from '../kit/settings/profile-store.ts';
 import {
   labProfilesOf,
   labSecretsOf,
   labStatus,
   setLabLoad,
+  addNewLabServers,
   addSecureLabServers,
   startLabSentinel,
   startLab,
   restartLabServer,
 } from './lab.ts';
+import { forgetMovesOfEndedLabs } from './ended-moves.ts';
 import { createLiveState, type Live } from '../kit/live.ts';
 
 const LOOK_EVERY_MS = 1000;
@@ -26,6 +29,8 @@ export interface LabServiceOptions {
   readonly clock: Clock;
   readonly lifetime: Lifetime;
   readonly report: (error: unknown) => void;
+  /** The user's own connections. */
+  readonly profiles: Pick<ProfileStore, 'get'>;
 }
 
 /** The running lab, if there is one. */
@@ -39,6 +44,8 @@ export interface LabService {
   startSentinel(): Promise<void>;
   /** The same for servers that ask for a login. */
   startSecure(): Promise<void>;
+  /** The same for empty servers, to which the shop can be moved. */
+  startNew(): Promise<void>;
 }
 
 export async function createLabService({
@@ -46,7 +53,10 @@ export async function createLabService({
   clock,
   lifetime,
   report,
+  profiles: stored,
 }: LabServiceOptions): Promise<LabService & LabProfileSource> {
+  const forgetMoves = () => forgetMovesOfEndedLabs(paths, (id) => stored.get(id) !== undefined, report).catch(report);
+  await forgetMoves();
   let [profiles, secrets] = await Promise.all([labProfilesOf(paths), labSecretsOf(paths)]);
   const state = createLiveState<LabState>({ lab: await labStatus(paths) }, []);
   const listeners = new Set<() => void>();
@@ -58,6 +68,7 @@ export async function createLabService({
     state.update(() => ({ lab: status }));
     if (state.get().rev === before) return;
     for (const listener of listeners) listener();
+    await forgetMoves();
   }
 
   const ended = new AbortController();
@@ -87,6 +98,7 @@ export async function createLabService({
       await look();
     },
     startServer: (port) => restartLabServer(paths, port).then(look),
+    startNew: () => addNewLabServers(paths).then(look),
     async startSecure() {
       await addSecureLabServers(paths);
       await look();

@@ -114,7 +114,9 @@ function serversOf(options: StartLabOptions): SupervisorOptions {
 export async function labProfilesOf(paths: LabPaths): Promise<readonly Profile[]> {
   const record = await readLiveRecord(labFolder(paths));
   return record?.status === 'ready'
-    ? [record.profile, record.sentinelProfile, record.secure?.profile].filter((one) => one != null)
+    ? [record.profile, record.sentinelProfile, record.secure?.profile, record.newServers?.profile].filter(
+        (one) => one != null,
+      )
     : [];
 }
 
@@ -129,7 +131,15 @@ export async function labStatus(paths: LabPaths): Promise<LabStatus> {
   const folder = labFolder(paths);
   const record = await readLiveRecord(folder);
   if (!record || record.status !== 'ready') {
-    const none = { folder, profileId: null, load: 'off', hasSentinels: false, hasSecure: false, servers: [] } as const;
+    const none = {
+      folder,
+      profileId: null,
+      load: 'off',
+      hasSentinels: false,
+      hasSecure: false,
+      hasNew: false,
+      servers: [],
+    } as const;
     return { running: false, ...(record?.status === 'starting' && { isStarting: true }), ...none };
   }
   return {
@@ -139,6 +149,7 @@ export async function labStatus(paths: LabPaths): Promise<LabStatus> {
     load: record.load,
     hasSentinels: record.sentinelProfile !== undefined,
     hasSecure: record.secure !== undefined,
+    hasNew: record.newServers !== undefined,
     servers: record.servers.map((server) => {
       const { name, kind, port, pid } = server;
       return { name, kind, port, pid, running: isProcessAlive(server) };
@@ -159,6 +170,16 @@ export function startLabSentinel(paths: LabPaths): Promise<void> {
 /** Adds servers that ask for a login and speak TLS only to the running lab. The same. */
 export function addSecureLabServers(paths: LabPaths): Promise<void> {
   return askOnce(labFolder(paths), 'startSecure');
+}
+
+/** Adds empty servers of the same shape, to which the shop can be moved. The same. */
+export function addNewLabServers(paths: LabPaths): Promise<void> {
+  return askOnce(labFolder(paths), 'startNew');
+}
+
+/** Undefined where no running lab has them. */
+export async function newLabServersStartedMs(paths: LabPaths): Promise<number | undefined> {
+  return (await readLiveRecord(labFolder(paths)))?.newServers?.startedMs;
 }
 
 /** Starts a server of the lab again that was killed. Throws `not_found` when the lab has none on that port. */

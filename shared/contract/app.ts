@@ -58,6 +58,8 @@ export interface LabState {
     readonly hasSentinels: boolean;
     /** The same for servers that ask for a login and speak TLS only. */
     readonly hasSecure: boolean;
+    /** The same for empty servers, to which the shop can be moved. */
+    readonly hasNew: boolean;
     readonly servers: readonly {
       readonly name: string;
       readonly kind: 'redis' | 'mongod';
@@ -80,6 +82,7 @@ export const appContract = {
   'lab.startServer': defineRpcCall<null>()('write', z.strictObject({ port: z.int() })),
   'lab.startSentinel': defineRpcCall<null>()('write', EmptyInput),
   'lab.startSecure': defineRpcCall<null>()('write', EmptyInput),
+  'lab.startNew': defineRpcCall<null>()('write', EmptyInput),
   'lab.setLoad': defineRpcCall<null>()('write', z.strictObject({ load: z.enum(['on', 'off']) })),
 };
 

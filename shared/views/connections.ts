@@ -103,7 +103,7 @@ export function isImportComplete(connections: readonly ImportedConnection[]): bo
   return connections.every(({ outcome }) => outcome === 'added' || outcome === 'unchanged');
 }
 
-const LABS = ['lab', 'lab-sentinel', 'lab-secure', 'class-lab'] as const;
+const LABS = ['lab', 'lab-sentinel', 'lab-secure', 'lab-new', 'class-lab'] as const;
 
 /** Marsad names the connections of its labs, so it translates those. Undefined for a name that a user has typed. */
 export function labNameKey({ id, name }: Pick<Profile, 'id' | 'name'>): ViewTextKey | undefined {

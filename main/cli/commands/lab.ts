@@ -14,7 +14,7 @@ const t = terminalWords(en, ar);
 
 const labJson = (): string => `
 JSON (--json), start, status, load, restart:
-  running, folder, profileId (or null), load ("on" | "off"), hasSentinels, hasSecure
+  running, folder, profileId (or null), load ("on" | "off"), hasSentinels, hasSecure, hasNew
   servers[]: name, kind ("redis" | "mongod"), port, pid, running
 JSON, accident:
   dropped, updated (null without MongoDB)
@@ -30,12 +30,14 @@ export function registerLab(program: Command): void {
     .option('--small', t('help.small'))
     .option('--sentinel', t('help.lab.start.sentinel'))
     .option('--login', t('help.lab.start.login'))
-    .action((options: CommonCliOptions & { readonly small?: true; readonly sentinel?: true; readonly login?: true }) =>
+    .option('--new', t('help.lab.start.new'))
+    .action((options: CommonCliOptions & Readonly<Partial<Record<'small' | 'sentinel' | 'login' | 'new', true>>>) =>
       thenStatus(options, async (lab, session) => {
         const { startLabWithProgress } = await import('../start-lab.ts');
         await startLabWithProgress(session, { keep: true, small: options.small === true });
         if (options.sentinel) await lab.startLabSentinel(session.host.paths);
         if (options.login) await lab.addSecureLabServers(session.host.paths);
+        if (options.new) await lab.addNewLabServers(session.host.paths);
       }),
     );
   command('status', t('help.lab.status')).action((options: CommonCliOptions) => thenStatus(options, async () => {}));

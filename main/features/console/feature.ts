@@ -35,6 +35,7 @@ export const feature: Feature<typeof appContract, ConsoleServices> = {
       'lab.watch': () => ({ live: lab.state }),
       'lab.start': () => lab.start().then(() => null),
       'lab.startServer': ({ port }) => lab.startServer(port).then(() => null),
+      'lab.startNew': () => lab.startNew().then(() => null),
       'lab.startSecure': async () => {
         await lab.startSecure();
         return null;

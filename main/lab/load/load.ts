@@ -4,12 +4,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Cluster } from 'ioredis';
 import { MongoClient } from 'mongodb';
-import { discardAs } from '../../../shared/errors/discard.ts';
+import { discard, discardAs } from '../../../shared/errors/discard.ts';
 import type { LabServers } from '../lab-servers.ts';
 import { createSeededRandom } from '../sample/random.ts';
 import { sampleDocumentCounts, SAMPLE_DATABASE, SAMPLE_SEED, type SampleDataSize } from '../sample/sample-shape.ts';
 import { QUIET_HANDSHAKE } from '../servers/quiet-handshake.ts';
 import { openCheckout } from './checkout.ts';
+import { isRefusedByFence } from './open-side.ts';
 import { openOrderWorker } from './order-worker.ts';
 import { openSalesReport } from './sales-report.ts';
 import type { ShopApplication, ShopContext, ShopOperation } from './shop.ts';
@@ -31,12 +32,19 @@ const PACE_WAVE_MS = 45_000;
 /** Resolves when nothing is under way any more, and the connections are closed. */
 export type StopLoad = () => Promise<void>;
 
-export function startLabLoad(servers: LabServers, size: SampleDataSize): StopLoad {
-  const stops = Object.keys(APPLICATIONS).map((name, index) => startApplication(name, index, servers, size));
+/** `onFenced` hears of each write that the fence of a move may have refused. */
+export function startLabLoad(servers: LabServers, size: SampleDataSize, onFenced: () => void = () => {}): StopLoad {
+  const stops = Object.keys(APPLICATIONS).map((name, index) => startApplication(name, index, servers, size, onFenced));
   return async () => void (await Promise.all(stops.map((stop) => stop())));
 }
 
-function startApplication(name: string, index: number, servers: LabServers, size: SampleDataSize): StopLoad {
+function startApplication(
+  name: string,
+  index: number,
+  servers: LabServers,
+  size: SampleDataSize,
+  onFenced: () => void,
+): StopLoad {
   const redis = servers.redis?.mode === 'cluster' ? connectCluster(servers.redis.seeds, name) : null;
   const options = { serverSelectionTimeoutMS: 4000, maxPoolSize: 4, appName: name };
   const client = servers.mongo && new MongoClient(servers.mongo.uri, options);
@@ -55,7 +63,7 @@ function startApplication(name: string, index: number, servers: LabServers, size
       owed.set(operation, due % 1);
       for (let count = Math.floor(due); count > 0; count--) {
         const settled: Promise<unknown> = operation(on)
-          .catch(discardAs('tried-again'))
+          .catch((error: unknown) => (isRefusedByFence(error) ? onFenced() : discard('tried-again', error)))
           .finally(() => waiting.delete(settled));
         waiting.add(settled);
       }
