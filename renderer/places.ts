@@ -19,8 +19,8 @@ export const NAVIGATION_ITEMS: readonly NavigationItem[] = [
   {
     group: 'observe',
     name: 'overview',
-    screens: ['fleet', 'applications', 'topology', 'lag', 'connections', 'compare'],
-    untabbed: ['compare'],
+    screens: ['fleet', 'applications', 'topology', 'lag', 'connections', 'compare', 'move'],
+    untabbed: ['compare', 'move'],
   },
   { group: 'observe', screens: ['redis', 'slots', 'cache'], hasOwnTabs: true },
   { group: 'observe', screens: ['mongo'] },

@@ -31,6 +31,7 @@ export const SCREENS = [
   'connections',
   'applications',
   'compare',
+  'move',
 ] as const;
 export type Screen = (typeof SCREENS)[number];
 

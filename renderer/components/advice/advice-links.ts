@@ -8,6 +8,7 @@ const PLACES = {
   logs: href('recorder'),
   backups: href('backups'),
   runs: href('runs'),
+  move: href('move'),
   schedule: href('schedules'),
   audit: href('audit'),
   approval: href('approvals'),

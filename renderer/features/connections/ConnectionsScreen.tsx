@@ -31,7 +31,12 @@ export function ConnectionsScreen() {
       <ScreenHeader
         title={t('screen')}
         subtitle={t('subtitle')}
-        actions={<ButtonLink href={href('compare')}>{t('compareOrCopy')}</ButtonLink>}
+        actions={
+          <>
+            <ButtonLink href={href('compare')}>{t('compareOrCopy')}</ButtonLink>
+            <ButtonLink href={href('move')}>{t('move')}</ButtonLink>
+          </>
+        }
       />
       <Panel>
         <table

@@ -15,6 +15,7 @@ import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import { RecentDataLossNotice } from '../backups/timeline/RecentDataLossNotice.tsx';
 import { PendingApprovals } from '../approval/PendingApprovals.tsx';
+import { MoveNotice } from '../move/MoveNotice.tsx';
 import { ColleaguesRuns, HistoryNotice } from '../run/team/TeamNotices.tsx';
 import { OnboardingReminder } from '../start/OnboardingReminder.tsx';
 import { MemberInspector } from '../topology/inspector/MemberInspector.tsx';
@@ -59,6 +60,7 @@ export function FleetScreen() {
           groups={groupProblemsByCause(fleet.problems).filter(({ problem }) => !isRevertibleLoss(problem))}
         />
       )}
+      <MoveNotice />
       <ColleaguesRuns profileId={profileId} />
       <HistoryNotice profileId={profileId} needsTeam />
       <PendingApprovals profileId={profileId} most={3} />

@@ -151,6 +151,7 @@ const CONNECTION_SECTIONS: Readonly<Partial<Record<Problem['kind'], ProfileSecti
 
 /** Where more can be seen of a problem no runbook helps with. */
 function placeOf(problem: Problem): string {
+  if (problem.kind.startsWith('move.')) return href('move');
   if (problem.area === 'operations') return href('schedules', problem.subject.id);
   return href(screenOf(problem));
 }

@@ -112,7 +112,13 @@ function Connect({ row }: { readonly row: ProfileRow }) {
   );
 }
 
-export function AskSecrets({ row }: { readonly row: ProfileRow }) {
+export function AskSecrets({
+  row,
+  onConnected,
+}: {
+  readonly row: ProfileRow;
+  readonly onConnected?: (() => void) | undefined;
+}) {
   const t = useWords(en);
   const [error, setError] = useState<AppError>();
   const [isSent, setSent] = useState(false);
@@ -121,6 +127,7 @@ export function AskSecrets({ row }: { readonly row: ProfileRow }) {
     setError(undefined);
     setSent(true);
     call('profiles.connect', { profileId: id, secrets })
+      .then(onConnected)
       .catch((failure: unknown) => setError(toAppError(failure)))
       .finally(() => setSent(false));
   };
@@ -130,6 +137,23 @@ export function AskSecrets({ row }: { readonly row: ProfileRow }) {
       <EmptyState title={t('connect.connecting', { name })} />
     </ScreenBody>
   );
+}
+
+interface AskMissingSecretsProps {
+  readonly profileIds: readonly string[];
+  readonly onConnected?: () => void;
+  /** Shown when none lacks a password. */
+  readonly children?: ReactNode;
+}
+
+/** For work that also needs other connections than the shown one. It asks for one after the other. */
+export function AskMissingSecrets({ profileIds, onConnected, children }: AskMissingSecretsProps) {
+  const row = useStream('profiles.watch', {}, ({ data }) =>
+    profileIds
+      .map((id) => data?.profiles[id])
+      .find((each) => each?.connection === 'idle' && each.missingSecrets.length > 0),
+  );
+  return row ? <AskSecrets key={row.profile.id} row={row} onConnected={onConnected} /> : children;
 }
 
 function Waiting() {

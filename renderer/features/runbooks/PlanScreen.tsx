@@ -47,6 +47,7 @@ import { RevertSample } from '../backups/revert/RevertSample.tsx';
 import { RevertLedger } from '../backups/revert/RevertLedger.tsx';
 import { FirstStore, EditConnectionButton } from '../profiles/first-store/FirstStore.tsx';
 import { DAILY_FORMS } from './form/daily-forms.ts';
+import { OtherConnections } from './form/OtherConnections.tsx';
 import { FormScope } from '../../components/form/FormScope.tsx';
 
 export function PlanScreen({ id: runbookId, parameters, visit }: DetailScreenProps) {
@@ -154,7 +155,9 @@ function PlanWorkspace({ runbook, profile, asked, opensForm }: PlanWorkspaceProp
           {runbook.area === 'backup' && plan === null && profile.profile.stores.length === 0 ? (
             <FirstStore />
           ) : (
-            <NoPlan desk={desk} runbook={runbook} />
+            <OtherConnections runbook={runbook} desk={desk}>
+              <NoPlan desk={desk} runbook={runbook} />
+            </OtherConnections>
           )}
           {plan !== null && (
             <div className="stack gap-14 transition-opacity data-old:opacity-50" data-old={isOld(desk) || undefined}>

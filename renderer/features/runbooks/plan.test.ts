@@ -84,6 +84,19 @@ test('a dry run asks for a plan that could run, and for nothing else', () => {
   assert.equal(findDryRunBlocker(situation({ hasNewer: true })), 'changed');
 });
 
+test('a plan that also changes another production connection asks for a reason and the name', () => {
+  const changing = (isProduction: boolean) =>
+    situation({
+      plan: plan({ alsoChanges: [{ profileId: 'old', isProduction, asksApproval: false }] }),
+      environment: 'staging',
+      reason: 'a move',
+      confirmation: '',
+    });
+  assert.equal(findRunStartBlocker(changing(true)), 'confirmation');
+  assert.equal(findRunStartBlocker({ ...changing(true), reason: '' }), 'reason');
+  assert.equal(findRunStartBlocker(changing(false)), null);
+});
+
 test('a runbook that changes no server starts on a read-only production profile without a typed name', () => {
   const verify = situation({ plan: plan({ effect: 'read' }), environment: 'production', readOnly: true });
   assert.equal(needsConfirmation(verify), false);

@@ -2,6 +2,7 @@
 
 import type { Environment } from '../../../shared/model/profile.ts';
 import type { Plan } from '../../../shared/model/run.ts';
+import { changesOtherProduction } from '../../../shared/model/runs/connections.ts';
 import type { AppError } from '../../../shared/errors.ts';
 
 export type RunStartBlocker =
@@ -52,9 +53,9 @@ export function findDryRunBlocker({
   return plan.outcome?.changesNothing ? 'unchanged' : null;
 }
 
-/** Production profiles ask for a reason and the profile's name before anything that changes a server. */
+/** Production profiles ask for a reason and the profile's name before anything that changes a server, also from another connection. */
 export function needsConfirmation({ plan, environment }: Pick<RunStartContext, 'plan' | 'environment'>): boolean {
-  return environment === 'production' && plan !== null && plan.effect !== 'read';
+  return plan !== null && plan.effect !== 'read' && (environment === 'production' || changesOtherProduction(plan));
 }
 
 export interface LeaseConflict {

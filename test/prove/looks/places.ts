@@ -49,6 +49,7 @@ export const PLACES: Readonly<Record<string, Place>> = {
   applications: { address: '#/applications' },
   compare: { address: '#/compare' },
   masks: { address: '#/compare/masks' },
+  move: { address: '#/move' },
   'redis-clients': { address: '#/applications?list=redis' },
   'redis-settings': { address: '#/redis?tab=settings' },
   'redis-ask': { address: '#/redis?tab=ask' },

@@ -84,10 +84,10 @@ function isSamePlace(address: string, origin: string): boolean {
 function hrefOf({ opens, namespace, among }: SuggestedView, { database }: Plan): string {
   switch (opens) {
     case 'servers':
-    case 'move':
       return href('fleet');
     case 'applications':
     case 'backups':
+    case 'move':
     case 'slots':
       return href(opens);
     case 'backup-schedule':

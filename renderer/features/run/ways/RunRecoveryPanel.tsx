@@ -25,6 +25,8 @@ import { Code } from '../../../components/Code.tsx';
 import { PlanChanges, PlanCommands, PlanTarget } from '../PlanChangesPanel.tsx';
 import { RunNoteList } from '../notes/RunNotes.tsx';
 import { TrustConsole } from '../team/TrustConsole.tsx';
+import { changesOtherProduction } from '../../../../shared/model/runs/connections.ts';
+import { AskMissingSecrets } from '../../profiles/RequireConnection.tsx';
 import en from './en.json';
 import runEn from '../en.json';
 import teamEn from '../team/en.json';
@@ -86,6 +88,10 @@ function Ways({ state, texts }: RunRecoveryPanelProps) {
       <div className="stack gap-12">
         {isTakenOver(state) && <RunNoteList notes={handOvers.slice(-1)} />}
         {(isTakenOver(state) || writers.length > 0) && <PlanAgain state={state} texts={texts} />}
+        <AskMissingSecrets
+          profileIds={state.plan.alsoChanges?.map(({ profileId }) => profileId) ?? []}
+          onConnected={desk.readAgain}
+        />
         {ways === null && error !== null && <ErrorState error={error} onRetry={desk.readAgain} />}
         {ways === null && error === null && <Asking />}
         {ways !== null && (
@@ -145,7 +151,7 @@ function Choice({ state, desk, ways, texts }: ChoiceProps) {
   const [reason, setReason] = useState(resume ? state.run.reason : '');
   const [isAllowing, setIsAllowing] = useState(false);
   const changes = state.plan.effect !== 'read';
-  const isReasonAsked = row?.profile.environment === 'production' && changes;
+  const isReasonAsked = (row?.profile.environment === 'production' || changesOtherProduction(state.plan)) && changes;
   const isReadOnly = row?.readOnly === true && changes;
   const isDisabled = ({ way }: RunRecoveryOption): boolean =>
     desk.taking !== null || desk.isReading || (isReasonAsked && reason.trim() === '') || (isReadOnly && way !== 'stop');
