@@ -60,6 +60,15 @@ export interface MoveCheckpoint {
 
 const VERSION = 1;
 
+const StoredCheckpoint = z.looseObject({
+  version: z.literal(VERSION),
+  switches: z.int(),
+  atMs: z.number(),
+  entries: z.record(z.string(), z.unknown()),
+  progress: z.array(z.custom<MoveProgress>()),
+  error: z.custom<ErrorData>().nullable(),
+});
+
 /** The tokens of this process's claims. One that could not be taken out of the file must not count for ever. */
 export const liveClaims = new Set<string>();
 
@@ -124,9 +133,8 @@ export function createMoveFiles(dataFolder: string, report: (trouble: AppError) 
     /** A checkpoint that is damaged, or of the other direction, gives way to the seed. */
     async readCheckpoint({ id, switches, seed }: MoveRecord): Promise<MoveCheckpoint> {
       const bytes = await readRegularFile(checkpointPath(id)).catch(ifMissing(null));
-      const saved = bytes && parsedOr(null, () => JSON.parse(bytes.toString()) as MoveCheckpoint & { version: number });
-      const isUsable = saved?.version === VERSION && saved.switches === switches;
-      return isUsable ? saved : { switches, atMs: 0, entries: seed, progress: [], error: null };
+      const saved = bytes && parsedOr(null, () => StoredCheckpoint.safeParse(JSON.parse(bytes.toString())).data);
+      return saved?.switches === switches ? saved : { switches, atMs: 0, entries: seed, progress: [], error: null };
     },
 
     async writeCheckpoint(id: string, checkpoint: MoveCheckpoint): Promise<void> {

@@ -82,6 +82,16 @@ test('the deadline reopens the source', async () => {
   await assertServed(OLD_OPEN);
 });
 
+test('the fence does not hold up the abort of a transaction that it waits for', async () => {
+  const end = await openTransaction(0);
+  const run = startRun('move.switch', 'within=30s');
+  await waitFor(async () => !(await redisDoor(0)));
+  await end();
+  assert.equal((await run.ended).code, 0);
+  await desk.move(0, 'back');
+  await assertServed(OLD_OPEN);
+});
+
 test('Ctrl-C in the pause reopens the source', async () => {
   const end = await openTransaction(0);
   const run = startRun('move.switch', 'within=1m');
@@ -128,13 +138,11 @@ test('a target that crashes in the pause leaves the source open, and is compared
 
 test('a switch that is killed after its commit only goes forward', async () => {
   const fail = (mode) =>
-    mongos[1]
-      .db('admin')
-      .command({
-        configureFailPoint: 'failCommand',
-        mode,
-        data: { failCommands: ['setUserWriteBlockMode'], closeConnection: true },
-      });
+    mongos[1].db('admin').command({
+      configureFailPoint: 'failCommand',
+      mode,
+      data: { failCommands: ['setUserWriteBlockMode'], closeConnection: true },
+    });
   await fail('alwaysOn');
   const run = startRun('move.switch');
   await waitFor(async () => (await desk.status()).active === 'new');
@@ -160,15 +168,13 @@ test('the fence outlasts a restart of the old servers, and the way back repairs 
   await assertServed(OLD_OPEN);
 });
 
-test('once somebody has lifted the whole fence, nothing is overwritten there', async () => {
+test('once somebody has lifted the fence of one database, nothing is overwritten there', async () => {
   for (const workload of workloads) await workload.settle();
   await onRedis(1, 'ACL', 'SETUSER', 'default', '+@all');
-  await onRedis(1, 'ACL', 'DELUSER', 'marsad-fenced.default');
-  await mongos[1].db('admin').command({ setUserWriteBlockMode: 1, global: false });
   await onRedis(1, 'SET', 'live', 'here');
   const follower = desk.follow();
   assert.equal((await desk.until(({ error }) => error !== null)).next, 'repair');
   await desk.move(3, 'switch');
   await follower.kill();
-  assert.deepEqual([await onRedis(1, 'GET', 'live'), await doors()], ['here', [true, true, true, true]]);
+  assert.deepEqual([await onRedis(1, 'GET', 'live'), await doors()], ['here', [true, true, true, false]]);
 });

@@ -2,16 +2,22 @@
 // belongs to a move. It is written before the block is set, and deleted after it is lifted.
 
 import type { Document, MongoClient } from 'mongodb';
+import { AppError } from '../../../../shared/errors.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { monotonicClock } from '../../../kit/system-clock.ts';
 import { onMongoOf, type Side } from '../../../between/side.ts';
+import { isWriteConcernTimeout } from '../../../servers/mongo/errors.ts';
 import { MARSAD_DATABASE } from '../../../servers/mongo/mongo-access.ts';
 import { sendWrites } from '../../../servers/mongo/raw/write-commands.ts';
 import { parseUserWriteBlock } from '../../../servers/mongo/reading/set-status.ts';
 import { encodeDocument } from '../../../servers/mongo/values/documents.ts';
-import type { Fence, FenceState } from './fence.ts';
+import type { Closing, Fence, FenceState } from './fence.ts';
 
 const FENCES = { database: MARSAD_DATABASE, name: 'fences' };
 const OWNER = { _id: 'move' };
+/** While the block waits for a transaction, it holds up every other write, and even the abort of that transaction. So it waits in short turns. */
+const WAIT_MS = { step: 100, most: 1000 };
 
 export async function readWriteBlock(side: Side): Promise<{ readonly isBlocked: boolean; readonly isOfMove: boolean }> {
   const client: MongoClient = side.mongo!.client();
@@ -56,14 +62,21 @@ export class MongoFence implements Fence {
 
   async read(): Promise<FenceState> {
     const { isBlocked, isOfMove } = await readWriteBlock(this.#side);
-    return isOfMove ? (isBlocked ? 'closed' : 'partly') : 'open';
+    return isOfMove ? (isBlocked ? 'closed' : 'lifted') : 'open';
   }
 
-  async prepareToClose(): Promise<(withinMs: number) => Promise<void>> {
+  async prepareToClose(): Promise<Closing> {
     const { isBlocked, isOfMove } = await readWriteBlock(this.#side);
     if (isBlocked && !isOfMove) throw appError('conflict', 'move.other-block', { name: this.#side.profile.name });
     await this.#write('update', { q: OWNER, u: OWNER, upsert: true });
-    return (withinMs) => this.#setBlock(true, { maxTimeMS: Math.ceil(withinMs) });
+    return (withinMs, signal) =>
+      retry((tries) => this.#setBlock(true, { maxTimeMS: Math.min(tries * WAIT_MS.step, WAIT_MS.most) }), {
+        clock: monotonicClock,
+        signal,
+        withinMs,
+        pauseMs: 0,
+        mayRepeat: (error) => isWriteConcernTimeout(error) || (error instanceof AppError && error.code === 'timeout'),
+      });
   }
 
   async prepareToOpen(): Promise<() => Promise<void>> {
@@ -72,7 +85,7 @@ export class MongoFence implements Fence {
   }
 
   async persist(): Promise<readonly string[]> {
-    if ((await this.read()) === 'partly') await this.#write('delete', { q: OWNER, limit: 1 });
+    if ((await this.read()) === 'lifted') await this.#write('delete', { q: OWNER, limit: 1 });
     return [];
   }
 }

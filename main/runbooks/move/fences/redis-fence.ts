@@ -15,7 +15,7 @@ import { parseClientList, type ListedClient } from '../../../servers/redis/traff
 import { isMarsadClientName } from '../../../servers/redis/wire/work-mark.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 import { isOfServers, readNodeAclStates, saveAclNode, type NodeAclState } from '../../redis/acl-user/acl-nodes.ts';
-import type { Fence, FenceState } from './fence.ts';
+import type { Closing, Fence, FenceState } from './fence.ts';
 
 const JUST_RESTARTED_MS = 60_000;
 
@@ -40,6 +40,9 @@ export function fenceStateOf(nodes: readonly Users[]): FenceState {
   const isClosed = (users: Users): boolean =>
     [...unfencedUsers(users).keys()].every((name) => users.has(keeperName(name)) && !mayWrite(users.get(name)!));
   if (nodes.every(isClosed)) return 'closed';
+  const isLifted = (users: Users): boolean =>
+    [...users.values()].some((user) => users.has(keeperName(user.name)) && mayWrite(user));
+  if (nodes.some(isLifted)) return 'lifted';
   return nodes.some((users) => [...users.keys()].some((name) => name.startsWith(FENCED_USER_PREFIX)))
     ? 'partly'
     : 'open';
@@ -106,7 +109,7 @@ export class RedisFence implements Fence {
   }
 
   /** `added` are created on the nodes that lack them, already fenced. */
-  async prepareToClose(added: readonly AclUser[] = []): Promise<(withinMs: number) => Promise<void>> {
+  async prepareToClose(added: readonly AclUser[] = []): Promise<Closing> {
     const redis = this.#redis;
     const preparing = (await this.#readNodes()).map(async ({ id, users, marsad }) => {
       const all = [...new Map([...added.map((user) => [user.name, user] as const), ...unfencedUsers(users)]).values()];

@@ -12,6 +12,7 @@ import { readRedisWithRetry } from '../../../servers/redis/reading/read-with-ret
 import { check, runbookOffer, unprovenCheck } from '../../../steps/make-steps.ts';
 import type { Reading } from '../../../steps/step.ts';
 import type { CheckStep, RunbookContext } from '../../engine/runbook.ts';
+import { findHoles } from '../fences/keep-fences.ts';
 import { labelsOf, readOldServers, requireMove, text, type MoveData } from '../parts.ts';
 import { hasAction } from '../plan/abilities.ts';
 
@@ -99,12 +100,9 @@ export async function readBuilds(context: RunbookContext, data: SwitchData): Pro
 
 /** Where the fence does not hold, the applications that it lets pass must be stopped. */
 async function readFence(context: RunbookContext, data: SwitchData): Promise<Reading> {
-  const [
-    { source },
-    {
-      [otherMoveSide(data.to)]: { unfenced },
-    },
-  ] = await Promise.all([sidesOf(context, data), requireMove(context)]);
+  const [{ source, target }, move] = await Promise.all([sidesOf(context, data), requireMove(context)]);
+  const { unfenced } = move[otherMoveSide(data.to)];
+  if (move.stage === 'steady' && move.active !== data.to) await findHoles(target, move);
   const { applications } = await readInventory(source, { depth: 'applications', systems: data.systems });
   const connected = applications.filter(({ role, connections }) => role === 'application' && connections > 0);
   const exempt = await usersPastWriteBlock(

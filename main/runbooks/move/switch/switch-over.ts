@@ -58,7 +58,7 @@ export async function switchOver(
       withinMs,
     );
     const signal = AbortSignal.any([running.signal, deadline.signal]);
-    const closed = closers.map((close) => close(withinMs));
+    const closed = closers.map((close) => close(withinMs, signal));
     closing = Promise.allSettled(closed);
     const draining = async () => {
       await Promise.all(closed);
@@ -70,7 +70,8 @@ export async function switchOver(
       ]);
       return Object.fromEntries(seeds);
     };
-    const seed = await unlessAborted(signal, draining()).finally(() => clearTimeout(timer));
+    // The fence of one database must not go on closing when that of the other has failed.
+    const seed = await unlessAborted(signal, draining()).finally(() => (clearTimeout(timer), deadline.abort()));
     const atMs = turn.options.clock.now();
     await turn.change({
       active: to,
