@@ -57,10 +57,8 @@ test('each of the four operations is ready to start after two clicks at most', a
     await expect(page.getByRole('region', { name: 'Outcome' })).toBeInViewport();
     await expect(startButton(page), runbook).toBeEnabled();
     await expect(startButton(page)).toBeInViewport();
-    expect(
-      await page.locator('#screen').evaluate((screen) => screen.scrollHeight - screen.clientHeight),
-      `${runbook} fits the window`,
-    ).toBe(0);
+    const overflow = () => page.locator('#screen').evaluate((screen) => screen.scrollHeight - screen.clientHeight);
+    await expect.poll(overflow, `${runbook} fits the window`).toBe(0);
     await page.goBack();
   }
 });
