@@ -59,5 +59,5 @@ export const DOORS: Readonly<Record<string, readonly string[]>> = {
   'school/features/exam/sittings-of.ts': ['school/features/classroom'],
   'school/features/exercises/exercises-of.ts': ['school/features/classroom', 'school/features/exam'],
   'workers/route.ts': ['approvals', 'runs'],
-  'workers/where.ts': ['approvals', 'audit', 'runbooks', 'runs'],
+  'workers/where.ts': ['approvals', 'audit', 'move', 'runbooks', 'runs'],
 };

@@ -23,6 +23,11 @@ export interface ViewCommand<View, Options> {
   readonly help?: string;
   /** The kinds of servers that it reads, if not both. The others are not asked, and their driver is not loaded. */
   readonly servers?: readonly ('redis' | 'mongo')[];
+  /** For a view that another engine than this process's can give: its options instead of the common ones, and how it is run. */
+  readonly elsewhere?: {
+    addOptions(command: Command): Command;
+    run(options: Options, show: (session: AppSession) => Promise<ExitCode | void>): Promise<void>;
+  };
   /** What `--json` writes of the view. */
   readonly json: JsonOutputShape<View>;
   /** Takes over for options that ask for something else than the one view. Undefined where they do not. */
@@ -42,9 +47,21 @@ export interface ViewCommand<View, Options> {
 
 export function addView<View, Options extends ViewCommandOptions = ViewCommandOptions>(
   program: Command,
-  { name, alias, description, help = '', servers, json, instead, read, lines, exitCode }: ViewCommand<View, Options>,
+  {
+    name,
+    alias,
+    description,
+    help = '',
+    servers,
+    elsewhere,
+    json,
+    instead,
+    read,
+    lines,
+    exitCode,
+  }: ViewCommand<View, Options>,
 ): Command {
-  return addCommonCliOptions(program.command(name))
+  return (elsewhere?.addOptions ?? addCommonCliOptions)(program.command(name))
     .aliases(alias === undefined ? [] : [alias])
     .description(description)
     .addHelpText('after', help === '' ? '' : `\n${help}`)
@@ -67,6 +84,6 @@ export function addView<View, Options extends ViewCommandOptions = ViewCommandOp
         );
         return exitCode?.(view);
       };
-      return runWithApp(options, show, 'command-line', servers);
+      return elsewhere?.run(options, show) ?? runWithApp(options, show, 'command-line', servers);
     });
 }

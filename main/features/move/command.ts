@@ -11,15 +11,10 @@ import { connectOtherProfile, connectProfile, findProfile } from '../../terminal
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
-import {
-  addCommonCliOptions,
-  awaitStreamState,
-  runWithApp,
-  type AppSession,
-  type CommonCliOptions,
-} from '../../terminal/session.ts';
+import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import { addWorkerLocationOptions, runLocallyOrOnWorker, type WorkerLocationOptions } from '../workers/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -27,15 +22,16 @@ const t = terminalWords(en, ar);
 
 const LOOK_EVERY_MS = 1000;
 
-type StatusView = MoveStatus & { readonly applications: MoveApplications | null };
+type StatusView = MoveStatus & Pick<WorkerLocationOptions, 'on'> & { readonly applications: MoveApplications | null };
 
 export function registerMove(program: Command): void {
   const move = program.command('move').description(t('help.move'));
   const [connection, error] = [jsonOutputFields('profileId', 'name'), jsonOutputFields('code', 'message')];
   const applications = [jsonOutputFields('system', 'name', 'driver', 'user', 'hosts', 'connections')] as const;
-  addView(move, {
+  addView<StatusView, WorkerLocationOptions>(move, {
     name: 'status',
     description: t('help.status'),
+    elsewhere: { addOptions: addWorkerLocationOptions, run: runLocallyOrOnWorker },
     json: {
       id: '',
       old: connection,
@@ -55,8 +51,8 @@ export function registerMove(program: Command): void {
       next: 'start, follow, wait, repair, switch, finish',
       applications: { old: applications, new: applications },
     },
-    async read(session): Promise<StatusView> {
-      const status = await requireStatus(session);
+    async read(session, { on }): Promise<StatusView> {
+      const status = { ...(await requireStatus(session)), ...(on && { on }) };
       if (status.lastSwitch === null) return { ...status, applications: null };
       await connectSides(session, status).catch(discardAs('unknown'));
       const found = await session.app.call(
@@ -66,12 +62,15 @@ export function registerMove(program: Command): void {
       );
       return { ...status, applications: found };
     },
-    lines: (status) => [...statusLines(status), ...applicationLines(status), nextLine(status)],
+    lines: (status) => [...statusLines(status), ...applicationLines(status), nextLine(status, status.on)],
     exitCode: ({ isReady, next }) => (isReady ? EXIT.done : next === 'repair' ? EXIT.critical : EXIT.blocked),
   });
-  addCommonCliOptions(move.command('follow'))
+  addWorkerLocationOptions(move.command('follow'))
     .description(t('help.follow'))
-    .action((_options: unknown, command: Command) => runWithApp(command.optsWithGlobals<CommonCliOptions>(), follow));
+    .action((_options: unknown, command: Command) => {
+      const options = command.optsWithGlobals<WorkerLocationOptions>();
+      return runLocallyOrOnWorker(options, (session) => follow(session, options.on));
+    });
 }
 
 async function findStatus(session: AppSession, profileId: string): Promise<MoveStatus | undefined> {
@@ -92,12 +91,13 @@ async function connectSides(session: AppSession, status: MoveStatus): Promise<vo
 }
 
 /** Prints the status whenever more than its figures has changed, until the move is finished or the command is ended. */
-async function follow(session: AppSession): Promise<void> {
+async function follow(session: AppSession, on: StatusView['on']): Promise<void> {
   const { app, printer, signal } = session;
   let status: MoveStatus | undefined = await requireStatus(session);
   const { profileId } = status.new;
   await connectSides(session, status);
   await app.call('move.follow', { onProfile: profileId }, { signal });
+  if (on) printer.note(t('workerFollows'));
   for (let said = ''; status && !signal.aborted;) {
     const { active, next, error, systems } = status;
     const now = JSON.stringify([
@@ -108,7 +108,7 @@ async function follow(session: AppSession): Promise<void> {
     ]);
     if (now !== said && next !== 'follow') {
       if (printer.isJson) printer.line(status);
-      else for (const line of [...statusLines(status), nextLine(status), '']) printer.note(line);
+      else for (const line of [...statusLines(status), nextLine(status, on), '']) printer.note(line);
     }
     said = now;
     await monotonicClock.sleep(LOOK_EVERY_MS, signal).catch(discardAs('wait-ended'));
@@ -165,11 +165,11 @@ function applicationLines({ applications, ...status }: StatusView): readonly str
   });
 }
 
-function nextLine({ next, old, new: { profileId: profile } }: MoveStatus): string {
-  const run = (...words: string[]): string => marsadCommand('run', words, { profile });
+function nextLine({ next, old, new: { profileId: profile } }: MoveStatus, on: StatusView['on']): string {
+  const run = (...words: string[]): string => marsadCommand('run', words, { profile, on });
   return t(`next.${next}`, {
     start: run('move.start', `from=${old.profileId}`),
-    follow: marsadCommand('move follow', [], { profile }),
+    follow: marsadCommand('move follow', [], { profile, on }),
     switch: run('move.switch'),
     back: run('move.back'),
     finish: run('move.finish'),

@@ -1,8 +1,9 @@
 // Answers the calls about moves, and keeps a follower for each. Other processes change the files, so it reads them again and again.
 
-import type { moveContract } from '../../../shared/contract/move.ts';
+import type { moveContract, MovesState } from '../../../shared/contract/move.ts';
 import { discardAs } from '../../../shared/errors/discard.ts';
-import type { MoveSide, MoveStatus } from '../../../shared/model/move.ts';
+import type { MoveSide } from '../../../shared/model/move.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { createMoveFiles, isClaimAlive, isSideOfMove, type MoveRecord } from '../../between/move/move-files.ts';
 import { moveStatusOf } from '../../between/move/move-status.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -17,7 +18,7 @@ const LOOK_EVERY_MS = { idle: 2000, moving: 500 };
 export function moveHandlers(engine: MoveServices): Handlers<typeof moveContract> {
   const { fleet, lifetime, report } = engine;
   const files = createMoveFiles(engine.host.paths.data, engine.reportFile);
-  const live = createLiveState<{ readonly moves: readonly MoveStatus[] }>({ moves: [] }, []);
+  const live = createLiveState<MovesState>({ moves: [], isFollower: false }, []);
   const ended = new AbortController();
   const followers = new Map<string, Promise<void>>();
   let isWanted = (_move: MoveRecord): boolean => engine.host.face !== 'command-line';
@@ -43,8 +44,8 @@ export function moveHandlers(engine: MoveServices): Handlers<typeof moveContract
         nameOf,
       }),
     );
-    const moves = await Promise.all(statuses);
-    if (JSON.stringify(moves) !== JSON.stringify(live.get().state.moves)) live.update(() => ({ moves }));
+    const now = { moves: await Promise.all(statuses), isFollower: followers.size > 0 };
+    if (!isJsonEqual(now, live.get().state)) live.update(() => now);
   }
 
   async function keepLooking(): Promise<void> {

@@ -1,5 +1,5 @@
-// The worker's end: a whole engine that serves one console. When the console goes away, the engine finishes its runs and ends. Later consoles
-// find those runs by their journals, as any two consoles of one machine do.
+// The worker's end: a whole engine that serves one console. When the console goes away, the engine finishes its runs, follows its move to the end, and ends.
+// Later consoles find those runs by their journals, as any two consoles of one machine do.
 
 import type { RunsState } from '../../../shared/model/run.ts';
 import type { Wire } from '../../../shared/wire/wire.ts';
@@ -39,7 +39,7 @@ export async function serveConsole(
     app.serve(wire);
     wire.send(JSON.stringify({ ready: true }));
     await unlessAborted(signal, isGone);
-    await unlessAborted(signal, ownRunsEnded(app));
+    await unlessAborted(signal, Promise.all([ownRunsEnded(app), followingEnded(app)]));
   } catch (error) {
     if (app === undefined)
       wire.send(JSON.stringify({ ready: false, error: toClientSafeError(error, 'worker', log).toData() }));
@@ -56,5 +56,11 @@ function ownRunsEnded(app: AppSession['app']): Promise<void> {
     Object.values(runs).some(({ id, status }) => app.isOwnRun(id) && (status === 'running' || status === 'paused'));
   return new Promise((resolve) => {
     app.watch('runs.watch', {}, { onState: (state) => isBusy(state) || resolve(), onEnd: () => resolve() });
+  });
+}
+
+function followingEnded(app: AppSession['app']): Promise<void> {
+  return new Promise((resolve) => {
+    app.watch('move.watch', {}, { onState: ({ isFollower }) => isFollower || resolve(), onEnd: () => resolve() });
   });
 }

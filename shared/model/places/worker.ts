@@ -18,5 +18,8 @@ export const isBackupRunbook = (runbookId: string): boolean => runbookId.startsW
 /** These work on the journal of another run, so they run where that one ran. */
 export const isAboutRun = (runbookId: string): boolean => runbookId.startsWith('runs.');
 
+/** Only the command line sends these to a worker, because the screens show the moves of this machine. */
+export const isMoveRunbook = (runbookId: string): boolean => runbookId.startsWith('move.');
+
 export const canRunOnWorker = (runbookId: string): boolean =>
   isBackupRunbook(runbookId) || runbookId === MASKED_REFRESH || isAboutRun(runbookId);

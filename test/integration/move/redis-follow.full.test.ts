@@ -110,7 +110,7 @@ test('Sentinel of Redis 6.2 moves to a cluster of 8.8 through failovers, a slot 
 
   await t.test('writes that cross slots block the switch until the operator accepts them', async () => {
     await onOld('MSET', 'one', 1, 'two', 2);
-    assert.equal((await desk.until(({ next }) => next === 'repair')).systems[0].crossSlot.example, 'MSET one two');
+    assert.equal((await desk.until(({ next }) => next === 'repair')).systems[0].crossSlot.example, 'MSET "one" "two"');
     await desk.move(3, 'switch');
     await desk.move(0, 'switch', 'crossSlot=accept');
     await untilCopied(workload, old);

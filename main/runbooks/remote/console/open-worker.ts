@@ -6,6 +6,7 @@ import type { Lifetime } from '../../../../shared/lifetime.ts';
 import {
   canRunOnWorker,
   isBackupRunbook,
+  isMoveRunbook,
   workerLocationOf,
   type WorkerLocation,
 } from '../../../../shared/model/places/worker.ts';
@@ -85,7 +86,7 @@ export async function openWorkerClient(
   const call: RpcClient['call'] = async (name, input, options) => {
     const asked = Request.parse(input);
     const { profileId, runbookId, runId = '', reason = '', secrets } = asked;
-    if (runbookId !== undefined && !canRunOnWorker(runbookId))
+    if (runbookId !== undefined && !canRunOnWorker(runbookId) && !isMoveRunbook(runbookId))
       throw appError('bad_request', 'worker.only-backups', { runbookId });
     if (runbookId !== undefined && isBackupRunbook(runbookId) && setup.profiles[0]!.stores.length === 0)
       throw appError('bad_request', 'worker.needs-bucket', { name: profile.name });
@@ -113,7 +114,7 @@ export async function openWorkerClient(
   };
 }
 
-/** The other connections that the same worker reaches, for a drill `into` them or a refresh `from` them. */
+/** The other connections that the same worker reaches, for a drill `into` them or a refresh or a move `from` them. */
 function neighboursOf(own: Profile, fleet: Fleet): readonly Profile[] {
   const isBehindSameHost = ({ ssh }: Profile): boolean => ssh?.host === own.ssh?.host && ssh?.port === own.ssh?.port;
   // From the worker's namespace, a name without one would mean other pods.
