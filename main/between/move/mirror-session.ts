@@ -40,8 +40,8 @@ const MOST_REFUSED = 10_000;
 const QUICK_TRIES = 5;
 const REFUSED_EVERY_MS = 2000;
 const FORECAST_ROUNDS = 40;
-/** A switch takes about so many times as long as a round with its confirmation: two fences, the last rounds and the commit. */
-const ROUNDS_IN_PAUSE = 5;
+/** The two fences and the commit take about so long, and the draining so many rounds. */
+const PAUSE = { fixedMs: 100, rounds: 3 };
 
 /** Runs from its checkpoint until something fails. */
 export class MirrorSession implements Changes {
@@ -237,13 +237,13 @@ export class MirrorSession implements Changes {
     const { phase } = own;
     const isFollowing = phase === 'following' && this.#copiedUpToMs > -Infinity;
     const refused = [...this.#refused.values()].filter(({ tries }) => tries >= QUICK_TRIES).slice(0, 5);
-    const usualMs = this.#roundsMs.toSorted((a, b) => b - a)[Math.floor(this.#roundsMs.length / 10)] ?? 0;
+    const usualMs = this.#roundsMs.toSorted((a, b) => b - a)[Math.floor(this.#roundsMs.length / 5)] ?? 0;
     return {
       ...own,
       done: phase === 'following' ? this.#copied : own.done,
       waiting: this.#changed.size + this.#doubted.size + this.#copying + this.#refused.size,
       lagMs: isFollowing ? Math.round(monotonicClock.now() - this.#copiedUpToMs) : null,
-      pauseMs: isFollowing ? Math.round(ROUNDS_IN_PAUSE * usualMs + this.channel.finalWorkMs) : null,
+      pauseMs: isFollowing ? Math.round(PAUSE.fixedMs + PAUSE.rounds * usualMs + this.channel.finalWorkMs) : null,
       obstacles: [...own.obstacles, ...refused.map(({ reason }) => reason)],
     };
   }

@@ -11,9 +11,10 @@ import { insertRawDocuments } from '../../servers/mongo/raw/insert-raw.ts';
 import { readRawCursorDocuments } from '../../servers/mongo/raw/raw-batches.ts';
 import { decodeDocument, documentToBase64 } from '../../servers/mongo/values/documents.ts';
 import { parseAclList, type AclUser } from '../../servers/redis/acl/acl-user.ts';
+import { unfencedUsers } from '../../servers/redis/acl/fenced-users.ts';
 import { primariesOf } from '../../servers/redis/reading/read-with-retry.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
-import { RedisFence, unfencedUsers } from './fences/redis-fence.ts';
+import { RedisFence } from './fences/redis-fence.ts';
 
 /** By name. */
 export interface AccountDifferences {

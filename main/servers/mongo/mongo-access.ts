@@ -110,6 +110,8 @@ export const DEFAULT_MONGO_PORT = 27_017;
 
 /** What the console keeps on the servers itself: leases, and what a write probe needs for a moment. */
 export const MARSAD_DATABASE = 'marsad';
+/** It says that the write block is the fence of a move. */
+export const MOVE_FENCE_MARK = { collection: { database: MARSAD_DATABASE, name: 'fences' }, document: { _id: 'move' } };
 
 /** Databases that belong to the server or to the console, not to the user. */
 export const SYSTEM_DATABASES: ReadonlySet<string> = new Set(['admin', 'config', 'local', MARSAD_DATABASE]);

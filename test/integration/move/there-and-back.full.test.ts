@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { unfencedAclList } from '../../../main/servers/redis/acl/fenced-users.ts';
 import { mongoOf, moveDesk, redisOf, takesWrite } from '../../fixtures/data/move.ts';
 import { keySpaceOf, readDatabase, readKeys } from '../../fixtures/data/two-sides.ts';
 import { STEADY_CLUSTER, testServers } from '../../fixtures/servers.ts';
@@ -59,7 +60,9 @@ async function assertNothingLost(): Promise<void> {
 let follower;
 
 test('the first copy is fenced, and is not ready until somebody follows', async () => {
+  const users = await keys[1].clients[0].acl('LIST');
   await desk.move(0, 'start', 'from=old');
+  assert.deepEqual(unfencedAclList(await keys[1].clients[0].acl('LIST')), users, 'a backup keeps these');
   assert.deepEqual(await doors(), [true, true, false, false]);
   assert.equal((await desk.status()).next, 'follow');
   await desk.ending(3, ['move', 'status', '--profile', 'new']);

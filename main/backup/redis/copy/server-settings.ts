@@ -7,6 +7,7 @@ import { parsedOr } from '../../../../shared/errors/discard.ts';
 import type { RedisSettingsInBackup } from '../../../../shared/model/backup.ts';
 import { damaged } from '../../../kit/damage.ts';
 import { unknownIf, isRefusal } from '../../../kit/evidence.ts';
+import { unfencedAclList } from '../../../servers/redis/acl/fenced-users.ts';
 import type { RedisAccess, RedisReply } from '../../../servers/redis/redis-access.ts';
 import { isSecretSetting } from '../../../servers/redis/typed/reply-text.ts';
 import { writeBackupTextFile, type BackupWriteContext } from '../../set/file-writer.ts';
@@ -45,7 +46,8 @@ export async function readRedisConfigAndAcl(
     if (!isSecretSetting(name)) configuration[name] = value;
     else if (value !== '') leftOut.push(name);
   }
-  const users = rules?.map(String) ?? null;
+  // A restore must not bring back the fence of a move.
+  const users = rules && unfencedAclList(rules.map(String));
   const shown = users?.map((rule) => (withHashes ? rule : rule.replaceAll(PASSWORD_HASH, ''))) ?? null;
   if (shown?.join() !== users?.join()) leftOut.push('passwords');
   return { users: shown, configuration: pairs === null ? null : configuration, leftOut: leftOut.sort() };

@@ -8,14 +8,13 @@ import { appError } from '../../../kit/app-error.ts';
 import { monotonicClock } from '../../../kit/system-clock.ts';
 import { onMongoOf, type Side } from '../../../between/side.ts';
 import { isWriteConcernTimeout } from '../../../servers/mongo/errors.ts';
-import { MARSAD_DATABASE } from '../../../servers/mongo/mongo-access.ts';
+import { MOVE_FENCE_MARK } from '../../../servers/mongo/mongo-access.ts';
 import { sendWrites } from '../../../servers/mongo/raw/write-commands.ts';
 import { parseUserWriteBlock } from '../../../servers/mongo/reading/set-status.ts';
 import { encodeDocument } from '../../../servers/mongo/values/documents.ts';
 import type { Closing, Fence, FenceState } from './fence.ts';
 
-const FENCES = { database: MARSAD_DATABASE, name: 'fences' };
-const OWNER = { _id: 'move' };
+const { collection: FENCES, document: OWNER } = MOVE_FENCE_MARK;
 /** While the block waits for a transaction, it holds up every other write, and even the abort of that transaction. So it waits in short turns. */
 const WAIT_MS = { step: 100, most: 1000 };
 

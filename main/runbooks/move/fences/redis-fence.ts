@@ -3,10 +3,11 @@
 // applications may share its login.
 
 import { AppError } from '../../../../shared/errors.ts';
-
-import { FENCED_USER_PREFIX, MOVE_USER } from '../../../../shared/model/move.ts';
+import { MOVE_USER } from '../../../../shared/model/move.ts';
 import { aclAllowsCommand, normaliseAclRules } from '../../../servers/redis/acl/acl-rules.ts';
 import { aclSetUserCommand, parseAclList, type AclUser } from '../../../servers/redis/acl/acl-user.ts';
+import { hasMoveFence, isUserOfMove, keeperName, unfencedUsers } from '../../../servers/redis/acl/fenced-users.ts';
+import type { AclUsers } from '../../../servers/redis/acl/user-differences.ts';
 import { parseCommandInfo } from '../../../servers/redis/guard.ts';
 import { readRedisWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
 import type { RedisAccess, RedisCommand } from '../../../servers/redis/redis-access.ts';
@@ -19,33 +20,16 @@ import type { Closing, Fence, FenceState } from './fence.ts';
 
 const JUST_RESTARTED_MS = 60_000;
 
-type Users = ReadonlyMap<string, AclUser>;
-
-const keeperName = (name: string): string => `${FENCED_USER_PREFIX}${name}`;
-const isCommandRule = (word: string): boolean => /^[+(-]/.test(word);
 const mayWrite = ({ rules }: AclUser): boolean => ['set', 'del'].some((command) => aclAllowsCommand(rules, command));
 
-/** The users of people and applications, as they are without the fence. Passwords and key patterns that were changed meanwhile stay. */
-export function unfencedUsers(users: Users): Users {
-  const own = [...users.values()].filter(({ name }) => name !== MOVE_USER && !name.startsWith(FENCED_USER_PREFIX));
-  const unfenced = own.map((user) => {
-    const kept = users.get(keeperName(user.name));
-    const words = kept && [...user.words.filter((word) => !isCommandRule(word)), ...kept.words.filter(isCommandRule)];
-    return words ? { ...user, words, rules: normaliseAclRules(words) } : user;
-  });
-  return new Map(unfenced.map((user) => [user.name, user]));
-}
-
-export function fenceStateOf(nodes: readonly Users[]): FenceState {
-  const isClosed = (users: Users): boolean =>
+export function fenceStateOf(nodes: readonly AclUsers[]): FenceState {
+  const isClosed = (users: AclUsers): boolean =>
     [...unfencedUsers(users).keys()].every((name) => users.has(keeperName(name)) && !mayWrite(users.get(name)!));
   if (nodes.every(isClosed)) return 'closed';
-  const isLifted = (users: Users): boolean =>
+  const isLifted = (users: AclUsers): boolean =>
     [...users.values()].some((user) => users.has(keeperName(user.name)) && mayWrite(user));
   if (nodes.some(isLifted)) return 'lifted';
-  return nodes.some((users) => [...users.keys()].some((name) => name.startsWith(FENCED_USER_PREFIX)))
-    ? 'partly'
-    : 'open';
+  return nodes.some(hasMoveFence) ? 'partly' : 'open';
 }
 
 /** Slots may still migrate. Before Redis 7.4 the commands of modules are in no category, so `denied` names each. */
@@ -144,7 +128,7 @@ export class RedisFence implements Fence {
   async prepareToOpen(): Promise<() => Promise<void>> {
     const nodes = (await this.#readNodes()).map(({ id, users }) => {
       const restored = [...unfencedUsers(users).values()].filter(({ name }) => users.has(keeperName(name)));
-      const own = [...users.keys()].filter((name) => name === MOVE_USER || name.startsWith(FENCED_USER_PREFIX));
+      const own = [...users.keys()].filter(isUserOfMove);
       return {
         id,
         restoring: restored.map(aclSetUserCommand),

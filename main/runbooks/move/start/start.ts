@@ -113,7 +113,7 @@ const runbook = defineRunbook({
           where: `${names.target}: ${SYSTEM_LABELS[system]}`,
           now: text(move ? 'now.copy' : 'now.empty'),
           after: text(ofNew.unfenced.includes(system) ? 'after.copy' : 'after.fencedCopy', names),
-          seen: text(`seen.${system}`, { items: sizes[at]!.items, bytes: sizes[at]!.bytes ?? 0 }),
+          seen: text(`seen.${system}`, { ...names, items: sizes[at]!.items, bytes: sizes[at]!.bytes ?? 0 }),
         },
         ...(created[system]
           ? [

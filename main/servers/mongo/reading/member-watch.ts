@@ -21,7 +21,7 @@ import {
 } from '../errors.ts';
 import { closeMongoClient, createGuardedMongoClient } from '../wire/guarded-client.ts';
 import { marsadOpcounters, type OpcounterValues } from '../wire/own-operations.ts';
-import { MARSAD_DATABASE } from '../mongo-access.ts';
+import { MOVE_FENCE_MARK } from '../mongo-access.ts';
 import type { RefusedCommands } from '../rights.ts';
 import { HostMetricsPoller, EMPTY_HOST_METRICS, type HostMetrics } from './machine.ts';
 import { decodeLazily } from './lazy-reply.ts';
@@ -186,8 +186,9 @@ export class MongoMemberWatch extends ServerPoller<MemberPollResult, { readonly 
   async #hasMarkOfMove(): Promise<boolean> {
     if (this.#isMarkRefused) return false;
     try {
-      const fences = this.client.db(MARSAD_DATABASE).collection<{ _id: string }>('fences');
-      return (await fences.findOne({ _id: 'move' }, { maxTimeMS: SERVER_DOWN_AFTER_MS })) !== null;
+      const { collection, document } = MOVE_FENCE_MARK;
+      const fences = this.client.db(collection.database).collection<typeof document>(collection.name);
+      return (await fences.findOne(document, { maxTimeMS: SERVER_DOWN_AFTER_MS })) !== null;
     } catch (error) {
       if (!isRefused(error)) throw error;
       this.#isMarkRefused = true;

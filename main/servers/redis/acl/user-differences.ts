@@ -1,14 +1,10 @@
 // Where a client that one node serves would be refused by another, because Redis does not replicate ACL users. Pure. The results name users and
 // never hold a password hash.
 
-import { FENCED_USER_PREFIX } from '../../../../shared/model/move.ts';
 import { splitAclRules } from './acl-rules.ts';
 import type { AclUser } from './acl-user.ts';
 
 export type AclUsers = ReadonlyMap<string, AclUser>;
-
-export const hasMoveFence = (users: AclUsers): boolean =>
-  [...users.keys()].some((name) => name.startsWith(FENCED_USER_PREFIX));
 
 export interface AclUserDifference {
   readonly user: string;

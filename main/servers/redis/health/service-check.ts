@@ -6,7 +6,8 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { RedisClientRejection } from '../../../../shared/model/redis.ts';
 import { SERVER_DOWN_AFTER_MS } from '../../connect/server-watch.ts';
 import { parseAclList } from '../acl/acl-user.ts';
-import { hasMoveFence, type AclUsers } from '../acl/user-differences.ts';
+import { hasMoveFence } from '../acl/fenced-users.ts';
+import { type AclUsers } from '../acl/user-differences.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
 import {

@@ -10,7 +10,8 @@ import {
   type AclUserMismatch,
   type AclUsersOfNodes,
 } from '../../../../shared/model/redis.ts';
-import { hasMoveFence, inconsistentAclUsers, type AclUsers } from '../acl/user-differences.ts';
+import { hasMoveFence } from '../acl/fenced-users.ts';
+import { inconsistentAclUsers, type AclUsers } from '../acl/user-differences.ts';
 
 const EVERY_MS = { usual: 5000, largeFleet: 60_000, urgent: 500 } as const;
 

@@ -3,7 +3,7 @@
 import { advise, adviceById } from '../../../../../shared/advice/advice.ts';
 import type { ProbeRequestResponse, SecurityFix } from '../../../../../shared/model/readiness/security.ts';
 import { appError } from '../../../../kit/app-error.ts';
-import { unfencedUsers } from '../../../../runbooks/move/fences/redis-fence.ts';
+import { unfencedUsers } from '../../../../servers/redis/acl/fenced-users.ts';
 import { parseAclList, type AclUser } from '../../../../servers/redis/acl/acl-user.ts';
 import { parseCommandInfo } from '../../../../servers/redis/guard.ts';
 import { parseInfo } from '../../../../servers/redis/reading/parse-info.ts';
