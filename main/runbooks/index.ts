@@ -114,6 +114,7 @@ import { moveStartRunbook } from './move/start/start.ts';
 import { moveSwitchRunbook } from './move/switch/switch.ts';
 import { moveBackRunbook } from './move/back/back.ts';
 import { moveFinishRunbook } from './move/finish/finish.ts';
+import { moveResyncRunbook } from './move/resync/resync.ts';
 
 export const coreRunbooks: readonly Runbook[] = [
   redisFailoverRunbook,
@@ -208,6 +209,7 @@ export const coreRunbooks: readonly Runbook[] = [
   moveStartRunbook,
   moveSwitchRunbook,
   moveBackRunbook,
+  moveResyncRunbook,
   moveFinishRunbook,
   mongoCreateCollectionRunbook,
   mongoRenameCollectionRunbook,

@@ -75,3 +75,6 @@ export type MoveApplications = Readonly<Record<MoveSide, readonly Application[] 
 /** The Redis user as which Marsad writes to a fenced side, and the start of the names of those that keep the rules of the fenced users. */
 export const MOVE_USER = 'marsad-move';
 export const FENCED_USER_PREFIX = 'marsad-fenced.';
+
+/** After these errors the unused side may hold the only copy of something, so nothing is copied there until `move.resync` gives that up. */
+export const CURED_BY_RESYNC = ['move.went-back', 'move.foreign-write', 'move.fence-lifted'] as const;

@@ -1,7 +1,9 @@
 // What a mirror needs from one kind of database: the names in its log, and a way to copy by name.
 
-import type { MoveProgress } from '../../../shared/model/move.ts';
+import type { AppError } from '../../../shared/errors.ts';
+import { SYSTEM_LABELS, type MovedSystem, type MoveProgress } from '../../../shared/model/move.ts';
 import type { Wording } from '../../../shared/text.ts';
+import { appError } from '../../kit/app-error.ts';
 import type { CopyContext, Side } from '../side.ts';
 import type { Names } from './names.ts';
 
@@ -26,6 +28,8 @@ export interface ChannelOptions<State> {
   readonly changes: Changes;
   /** Of the last checkpoint. */
   readonly saved: State | undefined;
+  /** The operator has agreed that whatever only the target has is lost. */
+  readonly isResync: boolean;
   /** False where a server withholds its log. */
   readonly hasLog: Readonly<Record<'source' | 'target', boolean>>;
 }
@@ -71,3 +75,8 @@ export interface Channel<State = unknown> extends AsyncDisposable {
 }
 
 export type OpenChannel<State> = (options: ChannelOptions<State>) => Promise<Channel<State>>;
+
+export function sourceWentBack({ source, target }: ChannelOptions<unknown>, system: MovedSystem): AppError {
+  const values = { system: SYSTEM_LABELS[system], source: source.profile.name, target: target.profile.name };
+  return appError('conflict', 'move.went-back', values, { retryable: false });
+}

@@ -17,17 +17,19 @@ import { Names } from './names.ts';
 
 export interface MirrorCheckpoint<State = unknown> {
   readonly channel: State;
-  /** The count of `MirrorOptions` that the channel has been told of. */
+  /** The counts of `MirrorOptions` that the channel has been told of. */
   readonly doubts: number;
+  readonly resyncs: number;
   /** The names that the target has refused. */
   readonly refused: readonly (readonly [space: string, name: string])[];
 }
 
-export interface MirrorOptions<State> extends Omit<ChannelOptions<State>, 'changes' | 'saved'> {
+export interface MirrorOptions<State> extends Omit<ChannelOptions<State>, 'changes' | 'saved' | 'isResync'> {
   readonly system: MovedSystem;
   readonly open: OpenChannel<State>;
   /** It grows whenever somebody else may have written to the target. */
   doubts(): number;
+  readonly resyncs: number;
   toError(thrown: unknown): AppError;
 }
 
@@ -109,7 +111,13 @@ export class MirrorSession implements Changes {
     const saved = this.#options.target.recorded(this.#key);
     this.#doubts = saved?.doubts ?? 0;
     for (const [space, name] of saved?.refused ?? []) this.differs(space, name);
-    return (this.channel = await this.#options.open({ ...this.#options, changes: this, saved: saved?.channel }));
+    const isResync = saved?.resyncs !== this.#options.resyncs;
+    return (this.channel = await this.#options.open({
+      ...this.#options,
+      changes: this,
+      saved: saved?.channel,
+      isResync,
+    }));
   }
 
   async copyInRounds(): Promise<void> {
@@ -150,7 +158,12 @@ export class MirrorSession implements Changes {
   #save(channel: unknown): Promise<void> {
     this.#savedMs = monotonicClock.now();
     const refused = Array.from(this.#refused.values(), ({ space, name }) => [space, name] as const);
-    return this.#options.target.record(this.#key, { channel, refused, doubts: this.#doubts });
+    return this.#options.target.record(this.#key, {
+      channel,
+      refused,
+      doubts: this.#doubts,
+      resyncs: this.#options.resyncs,
+    });
   }
 
   /** Whoever follows next compares everything. That is safe at any position of the log. */
@@ -224,7 +237,7 @@ export class MirrorSession implements Changes {
         system: SYSTEM_LABELS[this.#options.system],
         name: this.#options.source.profile.name,
       });
-    return { channel: reversed, refused: [], doubts: this.#doubts };
+    return { channel: reversed, refused: [], doubts: this.#doubts, resyncs: this.#options.resyncs };
   }
 
   #refusedError(reasons: readonly Wording[]): AppError {

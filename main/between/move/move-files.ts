@@ -39,6 +39,10 @@ const MoveRecord = z.strictObject({
   switches: z.int(),
   /** Counts the times that the fence had a hole. Each calls for a new comparison. */
   doubts: z.int(),
+  /** Counts the times that the operator has given up what only the unused side had. */
+  resyncs: z.int(),
+  /** Tells which run has made the last commit. */
+  switchId: z.string(),
   lastSwitch: z.strictObject({ atMs: z.number(), pauseMs: z.number().nullable() }).nullable(),
   /** The first checkpoint of the present direction. It is written with the commit. */
   seed: z.record(z.string(), z.unknown()),

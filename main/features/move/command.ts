@@ -10,7 +10,7 @@ import { monotonicClock } from '../../kit/system-clock.ts';
 import { connectOtherProfile, connectProfile, findProfile } from '../../terminal/choose-profile.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
-import { escapeForTerminal } from '../../terminal/printable.ts';
+import { escapeForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
 import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
@@ -132,15 +132,15 @@ function statusLines(status: MoveStatus): readonly string[] {
         : 'notReady';
   const errorLines = (error: MoveStatus['error']): readonly string[] => {
     const { message, hint } = error ? localiseError(error, language) : { message: '', hint: '' };
-    return [message, hint].flatMap((line) => (line ? `    ${escapeForTerminal(line)}` : []));
+    return [message, hint].flatMap((line) => (line ? `    ${escapeMessageForTerminal(line)}` : []));
   };
   const ofSystems = status.systems.flatMap(
     ({ system, phase: own, done, total, waiting, lagMs, obstacles, crossSlot, error }) => [
       `  ${SYSTEM_LABELS[system].padEnd(8)}${t(own === 'following' ? (lagMs === null || !isFollowed ? 'system.stopped' : 'system.following') : `system.${own}`, { done, total: Math.max(done, total), waiting, lagMs: lagMs ?? 0 })}`,
       ...(isFollowed
-        ? [...obstacles.map((each) => `    ${escapeForTerminal(each[language])}`), ...errorLines(error)]
+        ? [...obstacles.map((each) => `    ${escapeMessageForTerminal(each[language])}`), ...errorLines(error)]
         : []),
-      ...(crossSlot ? [`    ${escapeForTerminal(t('crossSlot', crossSlot))}`] : []),
+      ...(crossSlot ? [`    ${escapeMessageForTerminal(t('crossSlot', crossSlot))}`] : []),
     ],
   );
   return [
@@ -161,7 +161,7 @@ function applicationLines({ applications, ...status }: StatusView): readonly str
         : side === status.active
           ? 'applications.arrived'
           : 'applications.knocking';
-    return escapeForTerminal(t(key, { name, names }));
+    return escapeMessageForTerminal(t(key, { name: escapeForTerminal(name), names: escapeForTerminal(names) }));
   });
 }
 

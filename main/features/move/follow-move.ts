@@ -62,7 +62,7 @@ async function takeTurn(engine: MoveServices, files: MoveFiles, id: string, oute
     void watchWaiter()
       .catch(discardAs('wait-ended'))
       .then(() => turn.signal.aborted || givingWay.abort(appError('cancelled', 'kit.call-cancelled')));
-    await mirroring(turn, { report }, (running) => running.guardFences()).catch(async (thrown: unknown) => {
+    await mirroring(turn, { report }, (running) => running.guard()).catch(async (thrown: unknown) => {
       if (signal.aborted) return;
       hasFailed = true;
       const error = toClientSafeError(thrown, 'move', log).toData();

@@ -3,8 +3,15 @@
 import { isCancelled, type AppError } from '../../../shared/errors.ts';
 import { discardAs } from '../../../shared/errors/discard.ts';
 import { retry } from '../../../shared/errors/retry.ts';
-import { MOVE_USER, otherMoveSide, type MovedSystem, type MoveProgress } from '../../../shared/model/move.ts';
+import {
+  CURED_BY_RESYNC,
+  MOVE_USER,
+  otherMoveSide,
+  type MovedSystem,
+  type MoveProgress,
+} from '../../../shared/model/move.ts';
 import { stepJournalOver } from '../../../shared/model/runs/journal-key.ts';
+import type { Wording } from '../../../shared/text.ts';
 import { Mirror } from '../../between/move/mirror.ts';
 import { openMongoChannel } from '../../between/move/mongo/mongo-channel.ts';
 import { openRedisChannel } from '../../between/move/redis/redis-channel.ts';
@@ -15,6 +22,7 @@ import { withTimeout } from '../../kit/within-time.ts';
 import { toMongoError } from '../../servers/mongo/errors.ts';
 import { toRunError } from '../engine/step-context.ts';
 import { endSwitch, keepFences } from './fences/keep-fences.ts';
+import { readOutage } from './outage.ts';
 import type { MoveTurn } from './turn.ts';
 import { isError } from '../../../shared/errors/kinds.ts';
 import type { OpenChannel } from '../../between/move/channel.ts';
@@ -32,8 +40,8 @@ export interface Mirroring {
   readonly signal: AbortSignal;
   /** Waits through failovers until every mirror has caught up. Returns about how long the pause of a switch would be. */
   catchUp(): Promise<number>;
-  /** Keeps the fences closed until the signal aborts. It must not run beside a switch. */
-  guardFences(): Promise<never>;
+  /** Keeps the fences closed and reports outages, until the signal aborts. It must not run beside a switch. */
+  guard(): Promise<never>;
 }
 
 interface Listeners {
@@ -84,14 +92,35 @@ export async function mirroring<Result>(
         },
         hasLog: { source: !move[from].unlogged.includes(system), target: !move[to].unlogged.includes(system) },
         doubts: () => turn.move.doubts,
+        resyncs: move.resyncs,
         toError,
       },
       lastProgressOf(move, saved, system),
     );
   const mirrors = move.systems.map(mirrorOf);
 
+  const outages = new Map<MovedSystem, readonly Wording[]>();
+  /** A mirror waits through an outage in silence, and a switch needs more servers than a mirror does. */
+  async function watchServers(system: MovedSystem): Promise<never> {
+    for (;;) {
+      outages.set(system, (await Promise.all([source, target].map((side) => readOutage(side, system)))).flat());
+      await monotonicClock.sleep(FENCES_EVERY_MS, signal);
+    }
+  }
+  async function guardFences(): Promise<never> {
+    for (;;) {
+      await monotonicClock.sleep(FENCES_EVERY_MS, signal);
+      await keepFences(turn).catch(
+        unknownIf((error) => isServerFailure(error) && !isError(error, 'move.fence-lifted')),
+      );
+    }
+  }
+
   async function save(): Promise<void> {
-    const progress = mirrors.map((mirror) => mirror.progress());
+    const progress = mirrors.map((mirror) => {
+      const [own, silent] = [mirror.progress(), outages.get(mirror.system) ?? []];
+      return silent.length > 0 ? { ...own, obstacles: silent, pauseMs: null } : own;
+    });
     onProgress?.(progress);
     const checkpoint = {
       switches: move.switches,
@@ -113,7 +142,10 @@ export async function mirroring<Result>(
   const [saving, running] = [keepSaving(), Promise.all(mirrors.map((mirror) => mirror.run()))];
   const patience = { clock: monotonicClock, signal, withinMs: PATIENCE_MS, progressMs: PATIENCE_MS, pauseMs: 200 };
   const mayRepeat = (error: unknown): boolean =>
-    !signal.aborted && !isCancelled(error) && !isError(error, 'move.refused') && (error as AppError).code !== 'denied';
+    !signal.aborted &&
+    !isCancelled(error) &&
+    !isError(error, 'move.refused', ...CURED_BY_RESYNC) &&
+    (error as AppError).code !== 'denied';
   try {
     return await work({
       mirrors,
@@ -127,14 +159,7 @@ export async function mirroring<Result>(
         );
         return Math.max(...(await Promise.all(catchingUp)));
       },
-      async guardFences() {
-        for (;;) {
-          await monotonicClock.sleep(FENCES_EVERY_MS, signal);
-          await keepFences(turn).catch(
-            unknownIf((error) => isServerFailure(error) && !isError(error, 'move.fence-lifted')),
-          );
-        }
-      },
+      guard: () => Promise.race([guardFences(), ...move.systems.map(watchServers)]),
     });
   } finally {
     ended.abort(appError('cancelled', 'kit.call-cancelled'));

@@ -25,7 +25,7 @@ export function BeginMove() {
   const choices = rows.map(({ profile }) => ({ value: profile.id, label: profileDisplayName(profile) }));
   const from = chosen.from ?? (labId && shownId === LAB_NEW_PROFILE ? labId : shownId);
   const targets = choices.filter(({ value }) => value !== from);
-  const wanted = chosen.to ?? (from === labId ? LAB_NEW_PROFILE : undefined);
+  const wanted = chosen.to ?? (from === labId ? LAB_NEW_PROFILE : shownId);
   const to = targets.find(({ value }) => value === wanted)?.value ?? null;
   const offersLab = from === labId && !hasNew;
   const lift = planHref('move.finish', { parameters: { fence: 'lift' } });
@@ -51,7 +51,7 @@ export function BeginMove() {
           )}
         </div>
         <div className="row flex-wrap justify-end gap-8">
-          <Button aria-haspopup="dialog" onPress={() => openProfileEditor(null)}>
+          <Button aria-haspopup="dialog" onPress={() => (setChosen({ from }), openProfileEditor(null))}>
             {t('begin.add')}
           </Button>
           {offersLab && <AsyncActionButton act={() => call('lab.startNew', {})}>{t('begin.lab')}</AsyncActionButton>}

@@ -69,7 +69,7 @@ function Database({ progress, isFollowed }: DatabaseProps) {
   const t = useWords(en);
   const { system, phase, done, total, waiting, lagMs, obstacles, crossSlot, error } = progress;
   const unit = system === 'redis' ? 'keys' : 'documents';
-  const state = t(isFollowed ? `state.${phase}` : 'state.paused');
+  const state = t(isFollowed && !error && obstacles.length === 0 ? `state.${phase}` : 'state.paused');
   const notes = [...(isFollowed ? obstacles.map(sayWording) : []), ...(crossSlot ? [t('crossSlot', crossSlot)] : [])];
   return (
     <Panel title={SYSTEM_LABELS[system]} aside={state}>

@@ -1,7 +1,8 @@
 // Chooses the sentence, the colour and the runbook for where a move stands. Pure.
 
+import { isError } from '../../../shared/errors/kinds.ts';
 import type { Health } from '../../../shared/model/health.ts';
-import type { MoveStatus } from '../../../shared/model/move.ts';
+import { CURED_BY_RESYNC, type MoveStatus } from '../../../shared/model/move.ts';
 import type en from './en.json';
 
 type VerdictKey<Key = keyof typeof en> = Key extends `verdict.${infer Name}` ? Name : never;
@@ -10,7 +11,7 @@ export interface MoveVerdict {
   readonly key: VerdictKey;
   /** Absent while the move only needs time. */
   readonly health?: Health;
-  readonly runbook?: 'start' | 'switch' | 'back' | 'finish';
+  readonly runbook?: 'start' | 'switch' | 'back' | 'resync' | 'finish';
 }
 
 export function verdictOf({ next, phase, active, error, systems }: MoveStatus): MoveVerdict {
@@ -22,6 +23,8 @@ export function verdictOf({ next, phase, active, error, systems }: MoveStatus): 
     case 'finish':
       return { key: next, health: 'healthy', runbook: next };
     case 'repair':
+      if ([error, ...systems.map((each) => each.error)].some((each) => isError(each, ...CURED_BY_RESYNC)))
+        return { key: 'repair', health: 'attention', runbook: 'resync' };
       // Only a person can say that the applications no longer cross slots, and says so in the plan.
       return error || systems.some((each) => each.error || each.obstacles.length > 0)
         ? { key: 'repair', health: 'attention' }

@@ -131,7 +131,7 @@ test('Sentinel of Redis 6.2 moves to a cluster of 8.8 through failovers, a slot 
   await t.test('a value that the old server cannot hold blocks the way back until it is gone', async () => {
     await onNew('HSETEX', 'newer', 'EX', 3600, 'FIELDS', 1, 'field', 'value');
     assert.match((await desk.until(({ next }) => next === 'repair')).systems[0].obstacles[0], /newer/);
-    await desk.move(4, 'back');
+    await desk.move(3, 'back');
     await onNew('DEL', 'newer');
     await desk.untilReady();
     await desk.move(0, 'back');

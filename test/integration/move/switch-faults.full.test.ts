@@ -119,7 +119,10 @@ test('a switch that is killed before its commit is undone by its run, or by a fo
     else await recover(0, 'undo', await interruptedId());
     await assertServed(OLD_OPEN);
   }
-  await recover(0, 'stop', await interruptedId());
+  // The commit of a later switch is not that of this run.
+  await desk.move(0, 'switch');
+  await recover(0, 'undo', await interruptedId());
+  await desk.move(0, 'back');
 });
 
 test('a target that crashes in the pause leaves the source open, and is compared again', async () => {
@@ -177,4 +180,6 @@ test('once somebody has lifted the fence of one database, nothing is overwritten
   await desk.move(3, 'switch');
   await follower.kill();
   assert.deepEqual([await onRedis(1, 'GET', 'live'), await doors()], ['here', [true, true, true, false]]);
+  await desk.move(0, 'resync');
+  assert.deepEqual([await onRedis(1, 'GET', 'live'), await doors()], [null, OLD_OPEN]);
 });

@@ -62,7 +62,13 @@ let follower;
 test('the first copy is fenced, and is not ready until somebody follows', async () => {
   const users = await keys[1].clients[0].acl('LIST');
   await desk.move(0, 'start', 'from=old');
-  assert.deepEqual(unfencedAclList(await keys[1].clients[0].acl('LIST')), users, 'a backup keeps these');
+  // ACL SETUSER makes Redis 7.0 list a flag that is on by default.
+  assert.deepEqual(
+    unfencedAclList(await keys[1].clients[0].acl('LIST'))
+      .join()
+      .replace(' sanitize-payload', ''),
+    users.join(),
+  );
   assert.deepEqual(await doors(), [true, true, false, false]);
   assert.equal((await desk.status()).next, 'follow');
   await desk.ending(3, ['move', 'status', '--profile', 'new']);

@@ -26,7 +26,7 @@ export const WITHOUT_ROW: Readonly<Record<string, string>> = {
   ...those('it copies with the steps of mongo.copy-from and redis.copy-from', 'staging.refresh'),
   ...those(
     'it copies with the reader and writer of the copies, and meets its faults in the proof `losses`',
-    'move move.start move.switch move.back move.finish',
+    'move move.start move.switch move.back move.resync move.finish',
   ),
   ...those('it reads with the survey of staging.refresh, and changes no server', 'masks'),
   ...those('it moves slots with the steps of redis.rebalance', 'redis.remove-node road.spread-slots'),

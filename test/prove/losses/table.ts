@@ -72,6 +72,7 @@ export const WITHOUT_ROW: ReadonlyMap<string, string> = new Map([
     'redis.import',
   ),
   ...those('It writes with the steps of mongo.copy-from and redis.copy-from.', 'staging.refresh'),
+  ...those('It fences and copies with the steps of move.start.', 'move.resync'),
   ...those('It changes keys with the steps of redis.expire-keys.', 'redis.invalidate-keys'),
   ...those(
     'It changes no document, and any change of roles is that of mongo.failover or mongo.restart-members.',

@@ -50,7 +50,7 @@ export async function listAllCollections(
   return new Map(all.flat().map((each) => [namespaceOf(each), each]));
 }
 
-interface Options extends Omit<ChannelOptions<unknown>, 'saved' | 'hasLog'> {
+interface Options extends Omit<ChannelOptions<unknown>, 'saved' | 'hasLog' | 'isResync'> {
   /** Waits until a majority has all that the source's primary has now, and returns the term of that primary. */
   untilCommitted(): Promise<number>;
 }
@@ -133,6 +133,8 @@ export class MirroredCollections {
     const gone = [...new Set([...present!.keys(), ...this.#known.keys()])].filter(
       (namespace) => !wanted!.has(namespace),
     );
+    // It throws if the source has lost its collections, and not dropped them.
+    if (gone.length + stale.length > 0) await this.#options.untilCommitted();
     for (const namespace of [...gone, ...stale.map(([each]) => each)]) this.#known.delete(namespace);
     // A round that is under way may still write to them.
     if (gone.length + stale.length > 0) await changes.untilCopied();

@@ -1,7 +1,7 @@
 // The MongoDB side of a mirror. It reads and writes by majority, so an election on either side loses nothing that it has copied.
 
 import type { MongoClient } from 'mongodb';
-import { compareClusterTimes } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import { discardAs } from '../../../../shared/errors/discard.ts';
 import { retry } from '../../../../shared/errors/retry.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -21,14 +21,17 @@ import {
   afterTransientError,
   MEMBER_RECONNECT_TIMEOUT_MS,
 } from '../../../servers/mongo/transient-errors.ts';
-import type { Channel, ChannelOptions, NameRefusal } from '../channel.ts';
+import { sourceWentBack, type Channel, type ChannelOptions, type NameRefusal } from '../channel.ts';
 import type { Names } from '../names.ts';
 import { copyNamedDocuments, nameOfId } from './document-round.ts';
 import { MirroredCollections, type CollectionsState } from './mirrored-collections.ts';
+import { findForeignWrite, hasRolledOver } from './oplog-checks.ts';
 
 export interface MongoMirrorState {
   /** The last entry that was read. Null without an oplog. */
   readonly position: OpTime | null;
+  /** Up to this entry of the target's oplog, no other client is known to have written there. */
+  readonly targetAt: ClusterTime | null;
   readonly collections: CollectionsState;
   readonly comparisonMs: number;
 }
@@ -43,11 +46,15 @@ async function readLastWrite(client: MongoClient, which: 'opTime' | 'majorityOpT
 }
 
 export async function openMongoChannel(options: ChannelOptions<MongoMirrorState>): Promise<Channel<MongoMirrorState>> {
-  const { source, saved, hasLog } = options;
+  const { source, hasLog, isResync } = options;
+  const saved = isResync ? undefined : options.saved;
   const position = hasLog.source
     ? (saved?.position ?? (await readLastWrite(source.mongo!.client(), 'majorityOpTime')))
     : null;
-  return new MongoChannel(options, position);
+  const channel = new MongoChannel(options, position, saved?.targetAt ?? null);
+  if (isResync) channel.doubt();
+  await channel.confirm();
+  return channel;
 }
 
 class MongoChannel implements Channel<MongoMirrorState> {
@@ -57,10 +64,12 @@ class MongoChannel implements Channel<MongoMirrorState> {
   readonly #options: ChannelOptions<MongoMirrorState>;
   readonly #collections: MirroredCollections;
   #position: OpTime | null;
+  #targetAt: ClusterTime | null;
   #reading: Promise<void> | null = null;
   #comparisonMs: number;
 
-  constructor(options: ChannelOptions<MongoMirrorState>, position: OpTime | null) {
+  constructor(options: ChannelOptions<MongoMirrorState>, position: OpTime | null, targetAt: ClusterTime | null) {
+    this.#targetAt = targetAt;
     [this.#options, this.#position, this.#comparisonMs] = [options, position, options.saved?.comparisonMs ?? 0];
     this.#collections = new MirroredCollections(
       { ...options, untilCommitted: () => this.#readToEnd() },
@@ -73,7 +82,12 @@ class MongoChannel implements Channel<MongoMirrorState> {
   }
 
   state(): MongoMirrorState {
-    return { position: this.#position, collections: this.#collections.state, comparisonMs: this.#comparisonMs };
+    return {
+      position: this.#position,
+      targetAt: this.#targetAt,
+      collections: this.#collections.state,
+      comparisonMs: this.#comparisonMs,
+    };
   }
 
   async reversed(): Promise<MongoMirrorState> {
@@ -83,7 +97,12 @@ class MongoChannel implements Channel<MongoMirrorState> {
       { ...each, source: each.target, target: each.source },
     ]);
     const position = hasLog.target ? await readLastWrite(target.mongo!.client(), 'majorityOpTime') : null;
-    return { ...this.state(), position, collections: Object.fromEntries(swapped) };
+    return {
+      ...this.state(),
+      position,
+      targetAt: this.#position?.at ?? null,
+      collections: Object.fromEntries(swapped),
+    };
   }
 
   progress(): ReturnType<Channel['progress']> {
@@ -125,6 +144,7 @@ class MongoChannel implements Channel<MongoMirrorState> {
       }
     } catch (error) {
       if (!(error instanceof OplogGap)) throw error;
+      if (!(await hasRolledOver(client, from!.at))) throw sourceWentBack(this.#options, 'mongo');
       this.#position = await readLastWrite(client, 'majorityOpTime');
       this.doubt();
     }
@@ -151,7 +171,9 @@ class MongoChannel implements Channel<MongoMirrorState> {
   async #readToEnd(): Promise<number> {
     const { source, target } = this.#options;
     if (this.#position === null) return 0;
+    const known = this.#position.at;
     const end = await retry(() => readLastWrite(source.mongo!.client(), 'opTime'), afterTransientError(target.signal));
+    if (compareClusterTimes(end.at, known) < 0) throw sourceWentBack(this.#options, 'mongo');
     for (
       let [at, movedMs] = [this.#position.at, monotonicClock.now()];
       compareClusterTimes(this.#position.at, end.at) < 0;
@@ -201,12 +223,34 @@ class MongoChannel implements Channel<MongoMirrorState> {
       const known = this.#collections.followed(namespace);
       if (!known) return [];
       const page = { ...clients, at: parseNamespace(namespace), hasValidator: known.hasValidator, readsBack };
-      return retry(() => copyNamedDocuments(page, names), afterElection(signal));
+      return retry(async (tries) => {
+        // The server that answers after an outage may have other data.
+        if (tries > 1) await this.#readToEnd();
+        return copyNamedDocuments(page, names);
+      }, afterElection(signal));
     });
     return refusals.flat();
   }
 
+  /** A majority has every copy already. Throws if another client has written to the target, which later copies could overwrite. */
   async confirm(): Promise<boolean> {
+    const { target, hasLog } = this.#options;
+    if (!hasLog.target) return true;
+    const client = target.mongo!.client();
+    await retry(async () => {
+      const { at } = await readLastWrite(client, 'opTime');
+      // A first copy fills the oplog, and is compared afterwards.
+      const after = this.#collections.phase === 'copying' || this.#targetAt === at ? null : this.#targetAt;
+      const namespace = after && (await findForeignWrite(client, after, at));
+      if (namespace)
+        throw appError(
+          'conflict',
+          'move.foreign-write',
+          { name: target.profile.name, namespace },
+          { retryable: false },
+        );
+      this.#targetAt = at;
+    }, afterTransientError(target.signal));
     return true;
   }
 

@@ -49,6 +49,8 @@ const LENGTH_COMMANDS: Readonly<Record<string, string>> = {
   stream: 'XLEN',
 };
 
+export const hasFieldExpiry = (dump: Buffer): boolean => TYPES_WITH_FIELD_EXPIRY.includes(dump[0]!);
+
 /** The command that does the same to this key alone. An element that comes from another list is not in the log. */
 function replayOf({ key, effect, words }: KeyWrite, { name, connected }: Origin): RedisCommand | null {
   if (commandKind(name) !== 'keys' || effect === 'replace' || effect === 'delete') return null;
@@ -135,8 +137,7 @@ export class BusyKeys {
     await copier.writes.flush();
     const [type, expiresAtMs] = [stored.dump[0]!, stored.expiresAtMs ?? Infinity];
     const kind = redisKindOfRdbType(type);
-    if (!isWritten || !LENGTH_COMMANDS[kind] || TYPES_WITH_FIELD_EXPIRY.includes(type))
-      this.release(place.database, name);
+    if (!isWritten || !LENGTH_COMMANDS[kind] || hasFieldExpiry(stored.dump)) this.release(place.database, name);
     else busy.base = { node, offset: stored.offset, kind, expiresAtMs };
     return true;
   }

@@ -14,7 +14,7 @@ import { copyLargeKey, copyNamedKeys, type KeyCopier } from '../../redis/copy-na
 import { differingAspect } from '../../redis/same-key.ts';
 import type { Changes, NameRefusal } from '../channel.ts';
 import type { Names } from '../names.ts';
-import type { BusyKeys } from './busy-keys.ts';
+import { hasFieldExpiry, type BusyKeys } from './busy-keys.ts';
 import { UNKNOWN_DATABASE } from './shard-log.ts';
 
 export interface KeyRoundOptions {
@@ -120,7 +120,13 @@ class KeyRound {
       const [value, copy] = [values[index]!, copies[index]!];
       const hasExpired = copy === null && (value?.expiresAtMs ?? Infinity) < soonMs;
       if (!hasExpired && differingAspect(value, copy, SAME_EXPIRY_MS) !== null && !refused.has(key.toString('latin1')))
-        this.#refuse(database, key, errorPart('move.copy-differs', { name: printableKeyName(key) }));
+        this.#refuse(
+          database,
+          key,
+          errorPart(value && hasFieldExpiry(value.dump) ? 'move.field-expiry' : 'move.copy-differs', {
+            name: printableKeyName(key),
+          }),
+        );
     }
   }
 

@@ -6,7 +6,7 @@ import type { Shard } from '../../../../shared/model/redis.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { monotonicClock } from '../../../kit/system-clock.ts';
-import { KeyReader } from '../../../servers/redis/bulk/key-reader.ts';
+import type { KeyReader } from '../../../servers/redis/bulk/key-reader.ts';
 import { walkingKeys } from '../../../servers/redis/bulk/key-walk.ts';
 import { KeyWriter, type OpenKeyWrites } from '../../../servers/redis/bulk/key-writer.ts';
 import { databasesInUse, databasesOfNode } from '../../../servers/redis/keys/databases.ts';
@@ -15,11 +15,12 @@ import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { findDifferentKeys } from '../../redis/compare-keys.ts';
 import { copyKeysFrom } from '../../redis/copy-keys.ts';
 import type { KeyCopier } from '../../redis/copy-named-keys.ts';
-import type { Channel, ChannelOptions, NameRefusal } from '../channel.ts';
+import { sourceWentBack, type Channel, type ChannelOptions, type NameRefusal } from '../channel.ts';
 import type { Names } from '../names.ts';
 import { BusyKeys } from './busy-keys.ts';
 import { mirrorDefinitions } from './definitions.ts';
 import { copyKeyRound } from './key-round.ts';
+import { haveSuccessors, OriginReader, processesOf, readOrigins, type Origins } from './origins.ts';
 import { readLogEnds, readShards, ShardLogs, startBacklogs, type LogPositions } from './shard-logs.ts';
 
 export interface RedisMirrorState {
@@ -28,6 +29,7 @@ export interface RedisMirrorState {
   readonly isEqual: boolean;
   readonly comparisonMs: number;
   readonly positions: LogPositions;
+  readonly origins: Origins;
   /** The target's primaries, with their replication ids. */
   readonly target: string;
   readonly crossSlot: MoveProgress['crossSlot'];
@@ -35,6 +37,7 @@ export interface RedisMirrorState {
 
 interface Opened {
   readonly shards: Readonly<Record<'source' | 'target', readonly Shard[]>>;
+  readonly origins: Origins;
   readonly reader: KeyReader;
   readonly open: OpenKeyWrites;
 }
@@ -51,9 +54,12 @@ export async function openRedisChannel(options: ChannelOptions<RedisMirrorState>
   // A new backlog comes with a new replication id, which must not pass for a restart.
   if (options.hasLog.target) await startBacklogs(to, await readShards(to, signal), signal);
   const [source, target] = await Promise.all([readShards(from, signal), readShards(to, signal)]);
+  const origins = await readOrigins(from, source);
+  if (options.saved && !options.isResync && !(await haveSuccessors(from, options.saved.origins, signal)))
+    throw sourceWentBack(options, 'redis');
   const writer = await KeyWriter.open({ ...options.target, redis: to });
-  const reader = await KeyReader.open(from, signal);
-  return new RedisChannel(options, { shards: { source, target }, reader, open: writer.openWrites() });
+  const reader = await OriginReader.of(from, origins, signal);
+  return new RedisChannel(options, { shards: { source, target }, origins, reader, open: writer.openWrites() });
 }
 
 class RedisChannel implements Channel<RedisMirrorState> {
@@ -62,6 +68,7 @@ class RedisChannel implements Channel<RedisMirrorState> {
   readonly #copier: KeyCopier;
   readonly #busy: BusyKeys;
   readonly #logs: ShardLogs | null;
+  #origins: Origins;
   #isCopied: boolean;
   /** Counts the reasons to compare. `#compared` is the count at which the last whole comparison began. */
   #doubts: number;
@@ -82,11 +89,8 @@ class RedisChannel implements Channel<RedisMirrorState> {
       saved?.comparisonMs ?? 0,
       saved?.crossSlot ?? null,
     ];
-    const hasSamePrimaries =
-      !hasLog.source ||
-      Object.keys(saved?.positions ?? {})
-        .toSorted()
-        .join() === idsOf(shards.source);
+    this.#origins = opened.origins;
+    const hasSamePrimaries = processesOf(saved?.origins ?? {}) === processesOf(opened.origins);
     this.#doubts = Number(!saved?.isEqual || saved.target !== historiesOf(shards.target) || !hasSamePrimaries);
     this.#busy = new BusyKeys((database, name) => changes.changed(String(database), name));
     const entersCluster = open.writes.reader.owners.isCluster && !reader.owners.isCluster;
@@ -128,6 +132,7 @@ class RedisChannel implements Channel<RedisMirrorState> {
       isEqual: this.#isEqual,
       comparisonMs: this.#comparisonMs,
       positions: this.#logs?.positions ?? {},
+      origins: this.#origins,
       target: historiesOf(this.#opened.shards.target),
       crossSlot: this.#crossSlot,
     };
@@ -135,11 +140,12 @@ class RedisChannel implements Channel<RedisMirrorState> {
 
   async reversed(): Promise<RedisMirrorState> {
     const { source, target, hasLog } = this.#options;
-    const [positions, shards] = await Promise.all([
+    const [positions, origins, shards] = await Promise.all([
       hasLog.target ? readLogEnds(target.redis!, this.#opened.shards.target) : {},
+      readOrigins(target.redis!, this.#opened.shards.target),
       readShards(source.redis!, target.signal),
     ]);
-    return { ...this.state(), positions, target: historiesOf(shards), crossSlot: null };
+    return { ...this.state(), positions, origins, target: historiesOf(shards), crossSlot: null };
   }
 
   progress(): ReturnType<Channel['progress']> {
@@ -173,13 +179,17 @@ class RedisChannel implements Channel<RedisMirrorState> {
   /** Returns the shards of the source. */
   async #requireSamePrimaries(): Promise<readonly Shard[]> {
     const { source, target } = this.#options;
-    const [ofSource, ofTarget] = await Promise.all(
-      [source, target].map(({ redis }) => readShards(redis!, target.signal)),
-    );
     const { shards } = this.#opened;
-    if (idsOf(ofSource!) !== idsOf(shards.source)) throw this.#replacedError(source);
-    if (historiesOf(ofTarget!) !== historiesOf(shards.target)) throw this.#replacedError(target);
-    return ofSource!;
+    const [ofSource, ofTarget, origins] = await Promise.all([
+      readShards(source.redis!, target.signal),
+      readShards(target.redis!, target.signal),
+      readOrigins(source.redis!, shards.source),
+    ]);
+    if (idsOf(ofSource) !== idsOf(shards.source) || processesOf(origins) !== processesOf(this.#origins))
+      throw this.#replacedError(source);
+    if (historiesOf(ofTarget) !== historiesOf(shards.target)) throw this.#replacedError(target);
+    this.#origins = origins;
+    return ofSource;
   }
 
   #replacedError({ profile: { name } }: ChannelOptions<RedisMirrorState>['source']): Error {

@@ -3,7 +3,9 @@
 
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
-import { otherMoveSide, type MovedSystem, type MoveSide } from '../../../../shared/model/move.ts';
+import { isError } from '../../../../shared/errors/kinds.ts';
+import { CURED_BY_RESYNC, otherMoveSide, type MovedSystem, type MoveSide } from '../../../../shared/model/move.ts';
+import { someOf } from '../../../../shared/text.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import { isRefusal, unknownIf } from '../../../kit/evidence.ts';
 import { journalledAct, lossWarning } from '../../../steps/make-steps.ts';
@@ -40,13 +42,22 @@ export const moveFinishRunbook = defineRunbook({
     const named = { old: old?.name ?? move.old.profileId, new: context.profile.name };
     const names = { active: named[move.active], other: named[otherMoveSide(move.active)] };
     const lifts = fence === 'usual' ? move.switches === 0 : fence === 'lift';
+    const { error, progress } = await (await context.openMoves!()).readCheckpoint(move);
+    const unsettled = [error, ...progress.map((each) => each.error)].flatMap((each) =>
+      isError(each, ...CURED_BY_RESYNC)
+        ? lossWarning(text('warning.unsettled', { ...names, reason: errorWording(each!) }))
+        : [],
+    );
     return {
       title: text(move.active === 'new' ? 'finish.title' : 'giveUp.title', names),
       outcome: { sentence: text(move.active === 'new' ? 'finish.outcome' : 'giveUp.outcome', names) },
       changes: [
         { where: names.other, now: text('side.fenced'), after: text(lifts ? 'side.stale.open' : 'side.stale.fenced') },
       ],
-      warnings: lifts && move.switches > 0 ? [lossWarning(text('warning.lift', { name: names.other }))] : [],
+      warnings: [
+        ...unsettled,
+        ...(lifts && move.switches > 0 ? [lossWarning(text('warning.lift', { name: names.other }))] : []),
+      ],
       wayBack: null,
       ...(old && { alsoChanges: [old] }),
       data: { systems: move.systems, moveId: move.id, lifts },
@@ -109,7 +120,7 @@ async function finishMove(context: StepContext, moveId: string, lifts: boolean):
   const passive = otherMoveSide(turn.move.active);
   // Either side may be gone for good, and the move must still come to an end.
   for (const side of ['old', 'new'] as const)
-    await tidy(turn, side, side !== passive || lifts).catch(async (error: unknown) => {
+    await tidy(context, turn, side, side !== passive || lifts).catch(async (error: unknown) => {
       if (!(error instanceof AppError)) throw error;
       await context.missing(
         side,
@@ -120,11 +131,12 @@ async function finishMove(context: StepContext, moveId: string, lifts: boolean):
   return undefined;
 }
 
-async function tidy(turn: MoveTurn, side: MoveSide, opens: boolean): Promise<void> {
+async function tidy(context: StepContext, turn: MoveTurn, side: MoveSide, opens: boolean): Promise<void> {
   if (turn.move.systems.includes('redis')) await restoreBacklogs(turn, side);
   await onAllFences(await fencesOf(turn, side), async (fence) => {
     if (opens) return openFence(fence);
     if (fence instanceof RedisFence) await fence.removeMoveUser();
-    await fence.persist();
+    const nodes = await fence.persist();
+    if (nodes.length > 0) await context.missing('fence', text('finish.forgetful', { nodes: someOf(nodes, 4) }));
   });
 }

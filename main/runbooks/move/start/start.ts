@@ -18,19 +18,10 @@ import { concludeWith, defineRunbook, wordsIn } from '../../parts.ts';
 import { askingBeforeUnmasked } from '../../unmasked/unmasked-runbook.ts';
 import { copyAccounts } from '../accounts.ts';
 import { BACKLOG_BYTES, raiseBacklogs } from '../backlogs.ts';
+import { copyStep } from '../copy-step.ts';
 import { closeFence } from '../fences/fence.ts';
 import { endSwitch, fenceOf, fencesOf, onAllFences } from '../fences/keep-fences.ts';
-import { mirroring } from '../mirroring.ts';
-import {
-  findMove,
-  labelsOf,
-  MOVE_INTENTS,
-  readOldServers,
-  requireMove,
-  showProgress,
-  text,
-  type MoveData,
-} from '../parts.ts';
+import { findMove, labelsOf, MOVE_INTENTS, readOldServers, text, type MoveData } from '../parts.ts';
 import { readAbilities, type Abilities } from '../plan/abilities.ts';
 import { readDifferences } from '../plan/differences.ts';
 import { MONGO_CHECKS, mongoWarnings, readMongoSize, requireReplicaSet } from '../plan/mongo-checks.ts';
@@ -220,6 +211,8 @@ async function recordMove(context: StepContext, { from, systems, abilities, tota
     stage: 'preparing',
     switches: 0,
     doubts: 0,
+    resyncs: 0,
+    switchId: '',
     lastSwitch: null,
     seed: {},
     holder: null,
@@ -251,15 +244,3 @@ const prepareStep = (data: StartData): Step =>
       return text('prepare.done', { created: sum(created) });
     },
   });
-
-const copyStep: Step = journalledAct<RunbookContext>('copied', {
-  id: 'copy',
-  title: text('act.copy'),
-  cancellable: true,
-  async act(context) {
-    await using turn = await MoveTurn.takeForRun(context, (await requireMove(context)).id);
-    const onProgress = showProgress(context, turn.move.totals);
-    await mirroring(turn, { onProgress }, (running) => Promise.race([running.catchUp(), running.guardFences()]));
-    return text('copy.done');
-  },
-});

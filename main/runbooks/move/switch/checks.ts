@@ -5,8 +5,11 @@ import { applicationLabel, type Application } from '../../../../shared/model/app
 import { presentIn } from '../../../../shared/model/health.ts';
 import { otherMoveSide, type MoveSide } from '../../../../shared/model/move.ts';
 import { someOf } from '../../../../shared/text.ts';
+import { isClaimAlive } from '../../../between/move/move-files.ts';
+import { moveStatusOf } from '../../../between/move/move-status.ts';
 import { onMongoOf } from '../../../between/side.ts';
 import { readInventory } from '../../../inventory/inventory.ts';
+import { errorWordingWithHint } from '../../../kit/app-error.ts';
 import { isRefusal, unknownIf } from '../../../kit/evidence.ts';
 import { readRedisWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
 import { check, runbookOffer, unprovenCheck } from '../../../steps/make-steps.ts';
@@ -19,6 +22,7 @@ import { hasAction } from '../plan/abilities.ts';
 export interface SwitchData extends MoveData {
   readonly runbookId: string;
   readonly moveId: string;
+  readonly switchId: string;
   /** The side that takes the writes afterwards. */
   readonly to: MoveSide;
   /** Of the record, before this switch. */
@@ -46,11 +50,19 @@ export const switchChecks = (data: SwitchData): readonly CheckStep[] => [
 /** It goes by the last report. The run then catches up, and finds what has come since. */
 async function readCopy(context: RunbookContext, data: SwitchData): Promise<Reading> {
   const move = await requireMove(context);
-  const { progress } = await (await context.openMoves!()).readCheckpoint(move);
+  const checkpoint = await (await context.openMoves!()).readCheckpoint(move);
+  const { progress } = checkpoint;
   const isCopying =
     move.stage === 'preparing' ||
     (move.switches === 0 && (progress.length === 0 || progress.some(({ phase }) => phase === 'copying')));
   if (isCopying) return { ok: false, text: text('copy.unfinished', { profileId: context.profile.id }) };
+  const { isFollowed } = moveStatusOf(move, checkpoint, {
+    nowMs: Date.now(),
+    isHeld: isClaimAlive(move.holder),
+    nameOf: String,
+  });
+  const [reason] = progress.flatMap(({ error, obstacles }) => (error ? errorWordingWithHint(error) : obstacles));
+  if (isFollowed && reason) return { ok: false, text: text('check.failed', { reason }) };
   const [crossSlot] = progress.flatMap((each) => each.crossSlot ?? []);
   if (crossSlot && !data.acceptsCrossSlot)
     return {

@@ -25,6 +25,7 @@ async function catchUpClosely(running: Mirroring): Promise<number> {
 }
 
 interface SwitchOptions {
+  readonly switchId: string;
   /** The source is reopened if the commit has not come after this time. */
   readonly withinMs: number;
   /** Runs when the mirrors have caught up, and throws if the switch must not begin. */
@@ -34,7 +35,7 @@ interface SwitchOptions {
 export async function switchOver(
   turn: MoveTurn,
   running: Mirroring,
-  { withinMs, beforeFence }: SwitchOptions,
+  { switchId, withinMs, beforeFence }: SwitchOptions,
 ): Promise<void> {
   const { active: from, switches } = turn.move;
   const to = otherMoveSide(from);
@@ -77,6 +78,7 @@ export async function switchOver(
       active: to,
       stage: 'opening',
       switches: switches + 1,
+      switchId,
       seed,
       lastSwitch: { atMs, pauseMs: null },
     });

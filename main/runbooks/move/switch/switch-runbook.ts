@@ -1,5 +1,6 @@
 // `move.switch` and `move.back` are one procedure in two directions.
 
+import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
 import { otherMoveSide, SYSTEM_LABELS, type MoveSide } from '../../../../shared/model/move.ts';
@@ -59,6 +60,7 @@ export function defineSwitch(id: string, to: MoveSide, folder: string): Runbook 
       const data: SwitchData = {
         runbookId: id,
         moveId: move.id,
+        switchId: randomUUID(),
         from,
         systems,
         to,
@@ -126,7 +128,7 @@ const recordOf = async (context: RunbookContext, { moveId }: SwitchData) => (awa
 
 function switchStep(data: SwitchData): ActStep {
   const hasCommitted = async (context: RunbookContext): Promise<boolean> =>
-    (await recordOf(context, data)).switches > data.switches;
+    (await recordOf(context, data)).switchId === data.switchId;
   return {
     kind: 'act',
     id: 'switch',
@@ -143,6 +145,7 @@ function switchStep(data: SwitchData): ActStep {
         await mirroring(turn, { onProgress: showProgress(context, turn.move.totals) }, (running) =>
           switchOver(turn, running, {
             withinMs: data.withinMs,
+            switchId: data.switchId,
             beforeFence: () => prepareTarget(context, turn, running, data),
           }),
         );
