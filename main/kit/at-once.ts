@@ -32,3 +32,25 @@ export async function mapConcurrently<Item, Result>(
   signal?.throwIfAborted();
   throw failures[0];
 }
+
+/** Yields each item with its result, in order, while the work on up to `ahead` later items has begun. None is under way when it has ended. */
+export async function* mapAhead<Item, Result>(
+  items: AsyncIterable<Item>,
+  ahead: number,
+  work: (item: Item) => Promise<Result>,
+): AsyncGenerator<readonly [Item, Result]> {
+  const begun: (readonly [Item, Promise<PromiseSettledResult<Result>[]>])[] = [];
+  async function next(): Promise<readonly [Item, Result]> {
+    const [item, settling] = begun.shift()!;
+    const [result] = await settling;
+    if (result!.status === 'rejected') throw result!.reason;
+    return [item, result!.value];
+  }
+  try {
+    for await (const item of items)
+      if (begun.push([item, Promise.allSettled([work(item)])]) > ahead) yield await next();
+    while (begun.length > 0) yield await next();
+  } finally {
+    await Promise.all(begun.map(([, settling]) => settling));
+  }
+}

@@ -7,6 +7,7 @@ import { journalKey } from '../../../shared/model/runs/journal-key.ts';
 import type { Read } from '../../../shared/errors/evidence.ts';
 import type { Registrations } from '../../inventory/affected/registrations.ts';
 import { appError } from '../../kit/app-error.ts';
+import { mapAhead } from '../../kit/at-once.ts';
 import { unknownIf } from '../../kit/evidence.ts';
 import { trackBufferBytesForGc } from '../../kit/garbage.ts';
 import { walkingKeys, type KeyWalk } from '../../servers/redis/bulk/key-walk.ts';
@@ -58,6 +59,8 @@ interface Checkpoint extends Omit<CopiedKeys, 'isExistedExact'> {
   readonly cursor: string;
 }
 
+/** The source works on so many pages while the target gets an earlier one. */
+const PAGES_AHEAD = 3;
 const CHECKPOINT = journalKey<Checkpoint>('copy-position');
 
 /** Throws before anything is written if a pattern matches no key. `onKeys` gets the number so far. */
@@ -122,27 +125,38 @@ async function copyFrom(start: Checkpoint, copying: Copying): Promise<CopiedKeys
     };
   const [onAdded, onReplaced] = [onResultOf(false), onResultOf(true)];
 
-  async function copyPage(pair: DatabasePair, keys: readonly Buffer[], holds = false): Promise<void> {
-    const [from, database] = pair;
+  /** Reads what a copy of these keys begins with, which is all of most pages. */
+  async function readPage([from, database]: DatabasePair, keys: readonly Buffer[]) {
     const names = masker ? keys.map((key) => masker.targetName(key)!) : keys;
     const [sizes, areThere] = await Promise.all([
       walk.sizes(from, keys),
       replaces ? writes.reader.exist(database, names).catch(unknownIf(isCommandRefused)) : [],
     ]);
+    const batches = [...batchesBySize([...keys.keys()], sizes)];
+    const read = (batch: readonly number[]) =>
+      walk.read(
+        from,
+        batch.map((index) => keys[index]!),
+      );
+    const firstValues = batches[0]?.isLarge === false ? await read(batches[0].batch) : null;
+    return { keys, names, sizes, areThere, batches, read, firstValues };
+  }
+
+  async function copyPage(
+    pair: DatabasePair,
+    page: Awaited<ReturnType<typeof readPage>>,
+    holds = false,
+  ): Promise<void> {
+    const [[from, database], { keys, names, sizes, areThere, batches, read, firstValues }] = [pair, page];
     isExistedExact &&= areThere !== null;
-    for (const { batch, isLarge: isAlone } of batchesBySize([...keys.keys()], sizes)) {
+    for (const [at, { batch, isLarge: isAlone }] of batches.entries()) {
       const first = batch[0]!;
       const isLarge = isAlone && (masker?.passes(keys[first]!) ?? true);
       if (!isLarge && (sizes[first] ?? 0) > MOST_MASKED_VALUE_BYTES) {
         masker!.noteTooLarge(keys[first]!);
         continue;
       }
-      const values = isLarge
-        ? []
-        : await walk.read(
-            from,
-            batch.map((index) => keys[index]!),
-          );
+      const values = isLarge ? [] : (at === 0 && firstValues) || (await read(batch));
       for (const [nth, index] of batch.entries()) {
         const [key, stored, onResult] = [keys[index]!, values[nth], areThere?.[index] ? onReplaced : onAdded];
         if (isLarge && holds && (await walk.readLarge(from, key, isLargeList))) last.push([pair, Buffer.from(key)]);
@@ -182,9 +196,10 @@ async function copyFrom(start: Checkpoint, copying: Copying): Promise<CopiedKeys
   let savedMs = performance.now();
   for (const [part, { pair, node }] of [...parts.entries()].slice(start.part)) {
     const from = part === start.part ? start.cursor : '0';
-    for await (const { keys, cursor } of walk.pages(node, pair[0], chosenIn(pair, false), { from })) {
+    const pages = walk.pages(node, pair[0], chosenIn(pair, false), { from });
+    for await (const [{ cursor }, page] of mapAhead(pages, PAGES_AHEAD, ({ keys }) => readPage(pair, keys))) {
       await context.untilContinued();
-      await copyPage(pair, keys);
+      await copyPage(pair, page);
       onKeys(done);
       if (performance.now() - savedMs < limits.copyCheckpointMs) continue;
       await writes.flush();
@@ -197,12 +212,12 @@ async function copyFrom(start: Checkpoint, copying: Copying): Promise<CopiedKeys
   for (const { pair, node } of parts.filter((each) => queues.some(({ database }) => database === each.pair[1])))
     for await (const { keys } of walk.pages(node, pair[0], chosenIn(pair, true))) {
       await context.untilContinued();
-      if (keys.length > 0) await copyPage(pair, keys, true);
+      if (keys.length > 0) await copyPage(pair, await readPage(pair, keys), true);
       onKeys(done);
     }
   await held.write(context.signal);
   await writes.flush();
-  for (const [pair, key] of last) await copyPage(pair, [key]);
+  for (const [pair, key] of last) await copyPage(pair, await readPage(pair, [key]));
   await writes.flush();
   onKeys(done);
   return { keys: done, existed, isExistedExact, left: left.reasons };
