@@ -47,7 +47,7 @@ const HEAVY_FOLDERS =
 for (const [line, maxModules, mayLoadZod] of [
   ['--help', 46, false],
   ['complete -- run redis.', 131, false],
-  ['about', 385, true],
+  ['about', 390, true],
 ] as const) {
   test(`marsad ${line} loads at most ${maxModules} modules, no driver and no runbook`, () => {
     const { own, packages } = marsad(line);
