@@ -58,6 +58,7 @@ export async function connectProfilesOfRun(
   session: AppSession,
   parameters: Readonly<Record<string, string>>,
   runbook: RunbookInfo | undefined,
+  alsoChanged: readonly string[] = [],
 ): Promise<void> {
   for (const { id, isConditional, isStoresOnly } of connectionsOfRun(parameters, runbook))
     await connectOtherProfile(session, id, isStoresOnly).catch((error: unknown) => {
@@ -67,8 +68,8 @@ export async function connectProfilesOfRun(
   if (!runbook?.id.startsWith('move.') || 'from' in parameters) return;
   const { id } = (await findProfile(session)).profile;
   const move = (await awaitStreamState(session, 'move.watch', {})).moves.find((each) => each.new.profileId === id);
-  if (move)
-    await connectOtherProfile(session, move.old.profileId).catch((error: unknown) => {
+  for (const other of move ? [move.old.profileId] : alsoChanged)
+    await connectOtherProfile(session, other).catch((error: unknown) => {
       if (isCancelled(error)) throw error;
     });
 }

@@ -1,6 +1,7 @@
 // A move of a running deployment from the servers of one connection to those of another.
 
 import type { ErrorData } from '../errors.ts';
+import { isError } from '../errors/kinds.ts';
 import type { Wording } from '../text.ts';
 import type { Application } from './apps/inventory.ts';
 
@@ -78,3 +79,6 @@ export const FENCED_USER_PREFIX = 'marsad-fenced.';
 
 /** After these errors the unused side may hold the only copy of something, so nothing is copied there until `move.resync` gives that up. */
 export const CURED_BY_RESYNC = ['move.went-back', 'move.foreign-write', 'move.fence-lifted'] as const;
+
+export const needsResync = ({ error, systems }: Pick<MoveStatus, 'error' | 'systems'>): boolean =>
+  [error, ...systems.map((each) => each.error)].some((each) => isError(each, ...CURED_BY_RESYNC));

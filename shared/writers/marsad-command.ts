@@ -20,6 +20,7 @@ export const PRINTED_COMMANDS = {
   'class-lab scenario': ['seed'],
   'class-lab undo': [],
   collections: ['profile'],
+  compare: ['profile'],
   'connections find': ['kubeconfig', 'context', 'namespace', 'trust-plugin'],
   'config-diff': ['profile'],
   fleet: ['dismiss', 'log', 'profile'],

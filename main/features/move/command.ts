@@ -3,7 +3,13 @@
 import type { Command } from 'commander';
 import { discardAs } from '../../../shared/errors/discard.ts';
 import { applicationLabel } from '../../../shared/model/apps/inventory.ts';
-import { otherMoveSide, SYSTEM_LABELS, type MoveApplications, type MoveStatus } from '../../../shared/model/move.ts';
+import {
+  needsResync,
+  otherMoveSide,
+  SYSTEM_LABELS,
+  type MoveApplications,
+  type MoveStatus,
+} from '../../../shared/model/move.ts';
 import { marsadCommand } from '../../../shared/writers/marsad-command.ts';
 import { appError, localiseError } from '../../kit/app-error.ts';
 import { monotonicClock } from '../../kit/system-clock.ts';
@@ -165,9 +171,11 @@ function applicationLines({ applications, ...status }: StatusView): readonly str
   });
 }
 
-function nextLine({ next, old, new: { profileId: profile } }: MoveStatus, on: StatusView['on']): string {
+function nextLine({ next, old, new: { profileId: profile }, ...status }: MoveStatus, on: StatusView['on']): string {
   const run = (...words: string[]): string => marsadCommand('run', words, { profile, on });
-  return t(`next.${next}`, {
+  return t(needsResync(status) ? 'next.resync' : `next.${next}`, {
+    compare: marsadCommand('compare', [old.profileId], { profile }),
+    resync: run('move.resync'),
     start: run('move.start', `from=${old.profileId}`),
     follow: marsadCommand('move follow', [], { profile, on }),
     switch: run('move.switch'),

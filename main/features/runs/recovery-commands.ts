@@ -206,7 +206,14 @@ async function connectRun(
   let reason: string | undefined;
   try {
     const chosen = await connectProfile({ ...session, options: { ...session.options, profile: profileId } });
-    if (options) await connectProfilesOfRun(session, (await runStateOf(session, runId)).plan.parameters, runbook);
+    const plan = options && (await runStateOf(session, runId)).plan;
+    if (plan)
+      await connectProfilesOfRun(
+        session,
+        plan.parameters,
+        runbook,
+        plan.alsoChanges?.map((other) => other.profileId),
+      );
     if (options)
       ({ reason } = await promptChangeConfirmation(session, chosen, effectOf(runbook), { ...options, yes: true })); // a yes was said at its start
   } catch (error) {

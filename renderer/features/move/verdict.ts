@@ -1,8 +1,7 @@
 // Chooses the sentence, the colour and the runbook for where a move stands. Pure.
 
-import { isError } from '../../../shared/errors/kinds.ts';
 import type { Health } from '../../../shared/model/health.ts';
-import { CURED_BY_RESYNC, type MoveStatus } from '../../../shared/model/move.ts';
+import { needsResync, type MoveStatus } from '../../../shared/model/move.ts';
 import type en from './en.json';
 
 type VerdictKey<Key = keyof typeof en> = Key extends `verdict.${infer Name}` ? Name : never;
@@ -23,8 +22,7 @@ export function verdictOf({ next, phase, active, error, systems }: MoveStatus): 
     case 'finish':
       return { key: next, health: 'healthy', runbook: next };
     case 'repair':
-      if ([error, ...systems.map((each) => each.error)].some((each) => isError(each, ...CURED_BY_RESYNC)))
-        return { key: 'repair', health: 'attention', runbook: 'resync' };
+      if (needsResync({ error, systems })) return { key: 'repair', health: 'attention', runbook: 'resync' };
       // Only a person can say that the applications no longer cross slots, and says so in the plan.
       return error || systems.some((each) => each.error || each.obstacles.length > 0)
         ? { key: 'repair', health: 'attention' }

@@ -36,13 +36,11 @@ function connect(side, auth = admin, appName = 'marsad') {
 const [source, target] = [connect(0), connect(1)];
 const shop = source.db('shop');
 const login = { username: 'shop', password: 'shop-secret' };
-await source
-  .db('admin')
-  .command({
-    createRole: 'seller',
-    privileges: [],
-    roles: ['shop', 'workload'].map((db) => ({ role: 'readWrite', db })),
-  });
+await source.db('admin').command({
+  createRole: 'seller',
+  privileges: [],
+  roles: ['shop', 'workload'].map((db) => ({ role: 'readWrite', db })),
+});
 await source.db('admin').command({ createUser: login.username, pwd: login.password, roles: ['seller'] });
 const people = shop.collection('people');
 await people.createIndex({ email: 1 }, { unique: true });

@@ -41,6 +41,7 @@ for (const [version, isSaved] of [
     await ask(source, 'SET', 'session', 2);
 
     await untilStopped(desk);
+    assert.match(await desk.ending(8, ['move', 'status', '--profile', 'new']), /marsad run move\.resync --profile new/);
     await desk.move(3, isSaved ? 'back' : 'switch');
     assert.deepEqual(await ask(target, 'MGET', 'order', 'session'), ['1', '1']);
     await desk.run(0, active, 'redis.copy-from', `from=${unused}`, 'keys=order');

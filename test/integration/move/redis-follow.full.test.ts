@@ -128,12 +128,13 @@ test('Sentinel of Redis 6.2 moves to a cluster of 8.8 through failovers, a slot 
     await untilCopied(workload, old);
   });
 
-  await t.test('a value that the old server cannot hold blocks the way back until it is gone', async () => {
+  await t.test('a value that the old server cannot hold blocks the way back until it is changed', async () => {
     await onNew('HSETEX', 'newer', 'EX', 3600, 'FIELDS', 1, 'field', 'value');
     assert.match((await desk.until(({ next }) => next === 'repair')).systems[0].obstacles[0], /newer/);
     await desk.move(3, 'back');
-    await onNew('DEL', 'newer');
+    await onNew('HPERSIST', 'newer', 'FIELDS', 1, 'field');
     await desk.untilReady();
+    assert.equal(await onOld('HGET', 'newer', 'field'), 'value');
     await desk.move(0, 'back');
     await workload.served();
     await workload.settle();

@@ -120,7 +120,8 @@ test('a finished move leaves the unused side equal and fenced, and the settings 
     assert.deepEqual(await readDatabase(mongos[0], 'workload'), await readDatabase(mongos[1], 'workload'));
     return true;
   });
-  await desk.move(0, 'finish');
+  await keys[0].clients[0].client('SETNAME', 'forgotten-job');
+  assert.match(await desk.move(0, 'finish'), /forgotten-job/);
   assert.equal((await follower.ended).code, 0);
   assert.deepEqual(await doors(), [false, false, true, true]);
   for (const client of keys.flatMap(({ clients }) => clients))

@@ -5,6 +5,7 @@
 
 import type { KeyPlace } from '../../../servers/redis/bulk/command-batch.ts';
 import type { OnWritten } from '../../../servers/redis/bulk/refused-keys.ts';
+import { FIELD_EXPIRY_TYPES } from '../../../servers/redis/rdb/older-form.ts';
 import { readKeyAtOffset } from '../../../servers/redis/replication/key-at-offset.ts';
 import { commandKind, type KeyWrite } from '../../../servers/redis/replication/commands.ts';
 import type { RedisAccess, RedisCommand } from '../../../servers/redis/redis-access.ts';
@@ -37,8 +38,7 @@ const MOST_KEYS = 200;
 const COMMANDS_AT_ONCE = 5000;
 /** A key that expires on the target before its renewal arrives would be made anew by the next command, with only that element. */
 const EXPIRY_MARGIN_MS = 60_000;
-/** The same goes for the fields of a hash. These are the RDB types of hashes whose fields expire, and the commands that make them so. */
-const TYPES_WITH_FIELD_EXPIRY: readonly number[] = [22, 23, 24, 25];
+/** The same goes for the fields of a hash. These commands make them expire. */
 const FIELD_EXPIRY_COMMANDS: readonly string[] = ['HPEXPIREAT', 'HSETEX'];
 const LENGTH_COMMANDS: Readonly<Record<string, string>> = {
   string: 'STRLEN',
@@ -49,7 +49,7 @@ const LENGTH_COMMANDS: Readonly<Record<string, string>> = {
   stream: 'XLEN',
 };
 
-export const hasFieldExpiry = (dump: Buffer): boolean => TYPES_WITH_FIELD_EXPIRY.includes(dump[0]!);
+export const hasFieldExpiry = (dump: Buffer): boolean => FIELD_EXPIRY_TYPES.includes(dump[0]!);
 
 /** The command that does the same to this key alone. An element that comes from another list is not in the log. */
 function replayOf({ key, effect, words }: KeyWrite, { name, connected }: Origin): RedisCommand | null {

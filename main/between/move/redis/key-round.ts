@@ -111,22 +111,19 @@ class KeyRound {
 
   /** The copy is compared with what was read, so a key that keeps changing is proven too. */
   async #readBack(database: number, keys: readonly Buffer[], values: readonly (StoredKey | null)[]): Promise<void> {
-    const [{ writes }, refusedBefore] = [this.#options.copier, this.refusals.length];
+    const { writes } = this.#options.copier;
     await writes.flush();
-    const refused = new Set(this.refusals.slice(refusedBefore).map(({ name }) => name));
+    const refused = new Set(this.refusals.map(({ space, name }) => space === String(database) && name));
     const copies = await writes.reader.read(database, keys);
     const soonMs = writes.reader.redis.clock.now() + SAME_EXPIRY_MS;
     for (const [index, key] of keys.entries()) {
       const [value, copy] = [values[index]!, copies[index]!];
       const hasExpired = copy === null && (value?.expiresAtMs ?? Infinity) < soonMs;
-      if (!hasExpired && differingAspect(value, copy, SAME_EXPIRY_MS) !== null && !refused.has(key.toString('latin1')))
-        this.#refuse(
-          database,
-          key,
-          errorPart(value && hasFieldExpiry(value.dump) ? 'move.field-expiry' : 'move.copy-differs', {
-            name: printableKeyName(key),
-          }),
-        );
+      if (hasExpired || differingAspect(value, copy, SAME_EXPIRY_MS) === null) continue;
+      const name = printableKeyName(key);
+      if (value && hasFieldExpiry(value.dump)) this.#refuse(database, key, errorPart('move.field-expiry', { name }));
+      else if (!refused.has(key.toString('latin1')))
+        this.#refuse(database, key, errorPart('move.copy-differs', { name }));
     }
   }
 

@@ -4,11 +4,12 @@
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import { isError } from '../../../../shared/errors/kinds.ts';
+import { applicationLabel } from '../../../../shared/model/apps/inventory.ts';
 import { CURED_BY_RESYNC, otherMoveSide, type MovedSystem, type MoveSide } from '../../../../shared/model/move.ts';
 import { someOf } from '../../../../shared/text.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
-import { isRefusal, unknownIf } from '../../../kit/evidence.ts';
-import { journalledAct, lossWarning } from '../../../steps/make-steps.ts';
+import { isRefusal, isServerFailure, unknownIf } from '../../../kit/evidence.ts';
+import { journalledAct, liveWarning, lossWarning } from '../../../steps/make-steps.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import type { RunbookContext, Step, StepContext } from '../../engine/runbook.ts';
 import { concludeWith, defineRunbook, wordsIn } from '../../parts.ts';
@@ -16,7 +17,8 @@ import { restoreBacklogs } from '../backlogs.ts';
 import { openFence } from '../fences/fence.ts';
 import { endSwitch, fenceOf, fencesOf, onAllFences } from '../fences/keep-fences.ts';
 import { RedisFence } from '../fences/redis-fence.ts';
-import { findMove, requireMove, text } from '../parts.ts';
+import { findMove, readOldServers, requireMove, text } from '../parts.ts';
+import { connectedApplications } from '../switch/aftermath.ts';
 import { MoveTurn } from '../turn.ts';
 
 interface FinishData {
@@ -48,6 +50,15 @@ export const moveFinishRunbook = defineRunbook({
         ? lossWarning(text('warning.unsettled', { ...names, reason: errorWording(each!) }))
         : [],
     );
+    const unused =
+      move.active === 'old'
+        ? context
+        : await readOldServers(context, move.old.profileId).catch(unknownIf(isServerFailure));
+    const left = [...new Set((unused && (await connectedApplications(unused, move.systems)))?.map(applicationLabel))];
+    const knocking =
+      left.length > 0
+        ? [liveWarning(text('applications.knocking', { name: names.other, names: someOf(left, 8) }))]
+        : [];
     return {
       title: text(move.active === 'new' ? 'finish.title' : 'giveUp.title', names),
       outcome: { sentence: text(move.active === 'new' ? 'finish.outcome' : 'giveUp.outcome', names) },
@@ -56,6 +67,7 @@ export const moveFinishRunbook = defineRunbook({
       ],
       warnings: [
         ...unsettled,
+        ...knocking,
         ...(lifts && move.switches > 0 ? [lossWarning(text('warning.lift', { name: names.other }))] : []),
       ],
       wayBack: null,

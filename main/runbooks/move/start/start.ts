@@ -6,13 +6,13 @@ import { parameter } from '../../../../shared/input/parameter-form.ts';
 import { SYSTEM_LABELS, type MovedSystem } from '../../../../shared/model/move.ts';
 import { someOf } from '../../../../shared/text.ts';
 import type { MoveRecord } from '../../../between/move/move-files.ts';
-import { requireSystem } from '../../../between/side.ts';
+import { areSameServers, requireSystem } from '../../../between/side.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { isRefusal, unknownIf } from '../../../kit/evidence.ts';
 import { primariesOf } from '../../../servers/redis/reading/read-with-retry.ts';
 import { check, generalWarning, journalledAct, lossWarning, planFigure } from '../../../steps/make-steps.ts';
 import type { DraftWarning } from '../../../steps/step.ts';
-import { FromParameter, requireOtherServers } from '../../copy-from/parts.ts';
+import { FromParameter } from '../../copy-from/parts.ts';
 import type { RunbookContext, Step, StepContext } from '../../engine/runbook.ts';
 import { concludeWith, defineRunbook, wordsIn } from '../../parts.ts';
 import { askingBeforeUnmasked } from '../../unmasked/unmasked-runbook.ts';
@@ -65,7 +65,7 @@ const runbook = defineRunbook({
       if (context[system] === null && what === 'all')
         throw appError('bad_request', 'move.lacks-system', { ...names, system: SYSTEM_LABELS[system] });
       requireSystem(system, source, context);
-      await requireOtherServers(context, source, system);
+      if (await areSameServers(context, source, system)) throw appError('bad_request', 'move.same-servers', names);
     }
     if (systems.length === 0)
       throw appError('bad_request', 'between.nothing-in-common', { here: names.source, other: names.target });

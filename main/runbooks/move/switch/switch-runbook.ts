@@ -2,6 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
+import { isError } from '../../../../shared/errors/kinds.ts';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
 import { otherMoveSide, SYSTEM_LABELS, type MoveSide } from '../../../../shared/model/move.ts';
 import type { Profile } from '../../../../shared/model/profile.ts';
@@ -17,6 +18,7 @@ import { endSwitch, fencesOf } from '../fences/keep-fences.ts';
 import { RedisFence } from '../fences/redis-fence.ts';
 import { mirroring, type Mirroring } from '../mirroring.ts';
 import { MOVE_INTENTS, requireMove, showProgress, text } from '../parts.ts';
+import { readOutage } from '../outage.ts';
 import { readDifferences } from '../plan/differences.ts';
 import { MoveTurn } from '../turn.ts';
 import { applicationsStep, backupStep } from './aftermath.ts';
@@ -124,11 +126,22 @@ function addressesOf({ redis, mongo }: Profile, { systems }: SwitchData): string
     .join(' · ');
 }
 
-const recordOf = async (context: RunbookContext, { moveId }: SwitchData) => (await context.openMoves!()).get(moveId);
+/** Undefined once the move is finished. */
+const recordOf = async (context: RunbookContext, { moveId }: SwitchData) =>
+  (await (await context.openMoves!()).list()).find(({ id }) => id === moveId);
+
+/** A server that has died in the pause shows only as a deadline that passes. */
+async function explainDeadline(error: unknown, context: RunbookContext, data: SwitchData): Promise<never> {
+  const sides = isError(error, 'move.deadline') ? Object.values(await sidesOf(context, data)) : [];
+  const [reason] = (
+    await Promise.all(sides.flatMap((side) => data.systems.map((system) => readOutage(side, system))))
+  ).flat();
+  throw reason ? appError('unreachable', 'move.outage', { reason }, { retryable: false }) : error;
+}
 
 function switchStep(data: SwitchData): ActStep {
   const hasCommitted = async (context: RunbookContext): Promise<boolean> =>
-    (await recordOf(context, data)).switchId === data.switchId;
+    (await recordOf(context, data))?.switchId === data.switchId;
   return {
     kind: 'act',
     id: 'switch',
@@ -148,7 +161,7 @@ function switchStep(data: SwitchData): ActStep {
             switchId: data.switchId,
             beforeFence: () => prepareTarget(context, turn, running, data),
           }),
-        );
+        ).catch((error: unknown) => explainDeadline(error, context, data));
       // The move has been switched back since this run broke off.
       if (turn.move.active !== data.to) throw appError('conflict', 'move.switched-since', {}, { retryable: false });
       await disconnectApplications(turn, otherMoveSide(data.to)).catch(unknownIf(isServerFailure));
@@ -157,7 +170,7 @@ function switchStep(data: SwitchData): ActStep {
       return undefined;
     },
     async cleanUp(context) {
-      if ((await recordOf(context, data)).stage === 'steady') return;
+      if (((await recordOf(context, data))?.stage ?? 'steady') === 'steady') return;
       await using turn = await MoveTurn.takeForRun(context, data.moveId);
       await endSwitch(turn);
     },

@@ -49,6 +49,8 @@ const SINCE: Readonly<Record<number, number>> = {
   29: 15,
   31: 15,
 };
+export const FIELD_EXPIRY_TYPES: readonly number[] = [22, 23, 24, 25];
+const PLAIN_HASH = 4;
 const OLDEST = 6;
 const VALKEY = 80;
 /** The last type that both Redis and Valkey read. */
@@ -89,9 +91,13 @@ export function valueForServer(by: SupportedRdbVersion | null, written: EncodedR
 
 /** Null if that server has nothing of the kind. Throws `damaged`. */
 export function downgradeRdbValue(written: EncodedRdbValue, by: SupportedRdbVersion): EncodedRdbValue | null {
-  if (!isKnownRdbType(written.type, written.rdbVersion) || !canDowngradeRdbType(written.type, by)) return null;
+  const { type, rdbVersion } = written;
+  if (!isKnownRdbType(type, rdbVersion)) return null;
   try {
-    return rewritten(written, by);
+    if (canDowngradeRdbType(type, by)) return rewritten(written, by);
+    // A hash keeps this form when the last TTL of its fields is gone.
+    const plain = FIELD_EXPIRY_TYPES.includes(type) ? rewritten(written, by) : null;
+    return plain?.type === PLAIN_HASH ? plain : null;
   } catch (error) {
     throw error === RDB_NEED_MORE_BYTES_ERROR ? damaged('damage.value-ends-too-early') : error;
   }
@@ -180,7 +186,7 @@ function hashWithTimes(
     if (earliest !== null) writer.length(moment === null ? 0n : moment - earliest + 1n);
     writer.string(parts[0]!).string(parts[1]!);
   }
-  if (earliest === null) return { type: 4, rdbVersion, value: writer.finish() };
+  if (earliest === null) return { type: PLAIN_HASH, rdbVersion, value: writer.finish() };
   return { type: 24, rdbVersion, value: Buffer.concat([time(earliest), writer.finish()]) };
 }
 
