@@ -30,6 +30,8 @@ commands:
 trouble:
   - en: An application gets `NOPERM` or “User writes blocked”. It still uses the fenced side, so give it the other addresses.
     ar: يتلقى تطبيق الخطأ `NOPERM` أو `User writes blocked`. ما زال يستخدم الطرف الذي عليه حاجز الكتابة، فأعطه العناوين الأخرى.
+  - en: The move has stopped, because the unused side may hold the only copy of something. Compare both sides, copy back what you need, and press **Resync…**.
+    ar: توقف الترحيل، لأن الطرف غير المستخدم قد يحمل النسخة الوحيدة من بعض البيانات. قارن الطرفين، واستعد ما تحتاجه، ثم اضغط **إعادة المزامنة…**.
 next: [continuous-backup, applications]
 more: [docs/move.md]
 keywords: [live migration, RedisShake, mongosync]
