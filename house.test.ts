@@ -64,11 +64,30 @@ const imports = sources.flatMap((file) =>
     }),
 );
 
+/** The first line of the statement that ends on this line. */
+const statementAt = (file: string, line: number): string =>
+  textOf(file)
+    .split('\n', line)
+    .findLast((text) => /^[^\s}]/.test(text)) ?? '';
+
 test('a folder imports only from lower floors', () => {
   const wrong = imports
     .filter(({ file, target }) => !mayImport(folderOf(file), folderOf(target)))
     .map(({ file, line, target }) => `${file}:${line} imports ${target}, which is on no lower floor`);
   assert.deepEqual(wrong, []);
+});
+
+test('no file imports itself by way of others, also not on demand', () => {
+  const isValue = ({ file, line }): boolean => !/^(?:import|export) type /.test(statementAt(file, line));
+  const targetsOf = Map.groupBy(imports.filter(isValue), ({ file }) => file);
+  const [done, circles] = [new Set<string>(), [] as string[]];
+  function visit(file: string, path: readonly string[]): void {
+    if (path.includes(file)) circles.push(path.slice(path.indexOf(file)).join(' → '));
+    else if (!done.has(file)) for (const { target } of targetsOf.get(file) ?? []) visit(target, [...path, file]);
+    done.add(file);
+  }
+  for (const file of targetsOf.keys()) visit(file, []);
+  assert.deepEqual(circles, []);
 });
 
 test('source outside main/backup imports only the entry files at its top, which the library itself does not need', () => {

@@ -6,7 +6,7 @@ import type { ServerContext } from '../steps/step.ts';
 import type { InventoryRequest } from './reading.ts';
 
 export interface InventoryOptions extends Partial<
-  Pick<InventoryRequest, 'depth' | 'watchMs' | 'pollMs' | 'otherKeys' | 'onKeys' | 'withRecords'>
+  Pick<InventoryRequest, 'depth' | 'watchMs' | 'pollMs' | 'otherKeys' | 'isAsked' | 'onKeys' | 'withRecords'>
 > {
   /** Absent: all that the connection has. */
   readonly systems?: readonly InventorySystem[];

@@ -19,6 +19,8 @@ export interface InventoryRequest {
   readonly pollMs?: number | undefined;
   /** Keys that are judged together with the live ones, such as those of a backup. */
   readonly otherKeys?: SampledKeys | undefined;
+  /** For a quick answer. Only these keys and a few of each family are asked for their type and expiry. */
+  readonly isAsked?: ((key: Buffer, database: number) => boolean) | undefined;
   /** Gets all keys by which a Redis database was judged. */
   readonly onKeys?: ((database: number, keys: readonly SampledKey[]) => void) | undefined;
 }

@@ -9,11 +9,11 @@ import { hasPerSlotHashTables, scanNodeKeys } from '../servers/redis/keys/scan-n
 import type { RedisAccess } from '../servers/redis/redis-access.ts';
 import type { SampledKey } from './key-groups.ts';
 import { readValue, type ValueReading } from './key-purposes.ts';
-import type { Gaps } from './reading.ts';
+import type { Gaps, InventoryRequest } from './reading.ts';
 import type { RedisConnection } from './redis-clients.ts';
 import { keysOfCommand, type KeyCommand } from './usage/key-traffic.ts';
 
-export interface NodeSampling {
+export interface NodeSampling extends Pick<InventoryRequest, 'isAsked'> {
   readonly redis: RedisAccess;
   readonly node: RedisNode;
   readonly clock: Clock;
@@ -24,6 +24,7 @@ export interface NodeSampling {
 }
 
 const MAX_KEYS = 30_000;
+const FEW_OF_FAMILY = 3;
 const LONGEST_SCAN_MS = 3000;
 const MAX_STREAMS = 200;
 const VALUES = { ofFamily: 3, inAll: 300, bytes: 2048, fields: 40 } as const;
@@ -42,11 +43,17 @@ export async function sampleKeys(
   isCluster: boolean,
   habits: readonly KeyHabit[],
 ): Promise<KeySample> {
-  const { node, clock, signal, gaps, share } = sampling;
+  const { node, clock, signal, gaps, share, isAsked } = sampling;
   const redis = sampling.redis.inDatabase(database);
   const endMs = performance.now() + LONGEST_SCAN_MS;
   const found: Omit<SampledKey, 'weight'>[] = [];
-  let total = 0;
+  const [maxKeys, families] = [Math.ceil(MAX_KEYS * share), new Map<string, number>()];
+  let [total, named] = [0, 0];
+  const isAmongFew = (key: Buffer): boolean => {
+    const family = keyFamilyPattern(key);
+    named += 1;
+    return families.set(family, (families.get(family) ?? 0) + 1).get(family)! <= FEW_OF_FAMILY;
+  };
   const scanning = scanNodeKeys({
     redis,
     clock,
@@ -55,8 +62,9 @@ export async function sampleKeys(
     role: node.role,
     slots: hasPerSlotHashTables(node, isCluster) ? node.ranges : null,
     isUnsized: true,
-    maxKeys: Math.ceil(MAX_KEYS * share),
-    goesOn: () => performance.now() < endMs,
+    maxKeys,
+    ...(isAsked && { wanted: (key: Buffer) => isAmongFew(key) || isAsked(key, database) }),
+    goesOn: () => performance.now() < endMs && named < maxKeys,
     onTotals: (totals) => (total = totals.reduce((sum, count) => sum + count, 0)),
     onGroup(_stratum, { names }, facts) {
       for (const [index, each] of facts.entries())
@@ -79,13 +87,15 @@ export async function sampleKeys(
   const groupCounts = new Map(streams.map((key, at) => [key, Array.isArray(replies[at]) ? replies[at].length : 0]));
   const refilled = habits.filter((each) => each.database === database && each.habit === 'refilled');
   const values = await readValues({ ...sampling, redis }, found, new Set(refilled.map(({ pattern }) => pattern)));
-  const weight = isWhole ? 1 : Math.max(1, total / found.length);
+  const ofSample = isWhole ? 1 : Math.max(1, total / (isAsked ? named : found.length));
+  const asked = Map.groupBy(isAsked ? found : [], ({ name }) => keyFamilyPattern(name));
+  const ofFamily = (family: string): number => families.get(family)! / asked.get(family)!.length;
   return {
     database,
     isWhole,
     keys: found.map((key) => ({
       ...key,
-      weight,
+      weight: isAsked ? ofSample * ofFamily(keyFamilyPattern(key.name)) : ofSample,
       value: values.get(key),
       consumedBy: groupCounts.get(key) ? 'consumer-group' : undefined,
     })),

@@ -32,6 +32,7 @@ export async function readRedisInventory(
     signal,
     pollMs = ACTIVE_MS,
     otherKeys = new Map(),
+    isAsked,
     onKeys,
     watch,
     withRecords,
@@ -46,7 +47,7 @@ export async function readRedisInventory(
     const clients = await readRedisConnections(redis, node, gaps, signal);
     if (depth === 'applications' || !isDataBearingPrimary(node))
       return { ...clients, accesses: [], samples: [], habits: [], slowLog: null };
-    const sampling = { redis, node, clock, signal, gaps, share };
+    const sampling = { redis, node, clock, signal, gaps, share, isAsked };
     // A client that has been idle for a while polls within the rest of that time, or does not poll.
     const dueMs = clients.connections
       .filter(({ role }) => role === 'application')

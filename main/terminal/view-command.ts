@@ -45,6 +45,9 @@ export interface ViewCommand<View, Options> {
   exitCode?(view: View): ExitCode;
 }
 
+/** The benchmark `wide` times each of them. */
+export const viewCommands = new WeakSet<Command>();
+
 export function addView<View, Options extends ViewCommandOptions = ViewCommandOptions>(
   program: Command,
   {
@@ -61,7 +64,9 @@ export function addView<View, Options extends ViewCommandOptions = ViewCommandOp
     exitCode,
   }: ViewCommand<View, Options>,
 ): Command {
-  return (elsewhere?.addOptions ?? addCommonCliOptions)(program.command(name))
+  const own = program.command(name);
+  viewCommands.add(own);
+  return (elsewhere?.addOptions ?? addCommonCliOptions)(own)
     .aliases(alias === undefined ? [] : [alias])
     .description(description)
     .addHelpText('after', help === '' ? '' : `\n${help}`)

@@ -7,6 +7,7 @@ import { formatRow, type Bench, showProgress } from './bench.ts';
 
 const BENCHES: Readonly<Record<string, () => Promise<{ readonly bench: Bench }>>> = {
   main: () => import('./main-jobs.ts'),
+  wide: () => import('./wide/bench.ts'),
   desk: () => import('./desk/bench.ts'),
   'slot-map': () => import('./slot-map/slot-map.ts'),
   screens: () => import('./screens.ts'),

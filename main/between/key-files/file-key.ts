@@ -15,7 +15,7 @@ export interface FileKey {
 
 /** Turns the parts of a file into keys. It keeps an unfinished key for the next call, and throws an error that names the line. */
 export interface KeyFileParser {
-  parse(utf8: Buffer, isLast: boolean): readonly FileKey[];
+  parse(utf8: Buffer, isLast: boolean): Iterable<FileKey>;
 }
 
 /** A larger value is exported as its DUMP, in several lines, so that it is never held as text. */

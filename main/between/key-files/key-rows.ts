@@ -61,7 +61,7 @@ export class KeyRowParser implements KeyFileParser {
     const newline = start.includes('\n') || !start.includes('\r') ? '\n' : '\r';
     const [found] = Object.values(CSV_DELIMITERS)
       .flatMap((delimiter) => {
-        const records = new CsvSplitter({ delimiter, newline }).split(Buffer.from(start), true).slice(0, 20);
+        const records = [...new CsvSplitter({ delimiter, newline }).split(Buffer.from(start), true)].slice(0, 20);
         const header = records.find(({ cells }) => cells.length > 1 && cells.map(columnOf).includes('key'));
         return header ? { delimiter, header } : [];
       })
@@ -74,7 +74,7 @@ export class KeyRowParser implements KeyFileParser {
     const dialect: CsvDialect = { delimiter, newline, ...(isOwn && { ownExport: 'certain' }) };
     this.#nowMs = nowMs;
     this.#header = header;
-    this.#names = new CsvSplitter(dialect).split(header.source, true)[0]!.cells.map((name) => name.trim());
+    this.#names = [...new CsvSplitter(dialect).split(header.source, true)][0]!.cells.map((name) => name.trim());
     this.#splitter = new CsvSplitter(dialect, header.length);
     const columns = this.#names.map(columnOf);
     const hasValue = columns.includes('value');
@@ -93,12 +93,14 @@ export class KeyRowParser implements KeyFileParser {
       });
   }
 
-  parse(utf8: Buffer, isLast: boolean): readonly FileKey[] {
+  *parse(utf8: Buffer, isLast: boolean): Generator<FileKey> {
     const keys: FileKey[] = [];
-    for (const record of this.#splitter.split(utf8, isLast))
+    for (const record of this.#splitter.split(utf8, isLast)) {
       if (record.line > this.#header.line && record.hasValueFrom(0) && !this.#isHeader(record)) this.#add(record, keys);
+      if (keys.length > 0) yield* keys.splice(0);
+    }
     if (isLast) this.#endHash(keys);
-    return keys;
+    yield* keys;
   }
 
   #isHeader(record: CsvRecord): boolean {

@@ -10,7 +10,7 @@ const NOW_MS = Date.UTC(2030, 0);
 /** Byte by byte, so that every key is cut everywhere. */
 function keysIn(text: string) {
   const parser = text.startsWith('{') ? new KeyLineParser(NOW_MS) : new KeyRowParser(text, NOW_MS);
-  const keys = [...Buffer.from(text)].flatMap((byte) => parser.parse(Buffer.of(byte), false));
+  const keys = [...Buffer.from(text)].flatMap((byte) => [...parser.parse(Buffer.of(byte), false)]);
   return [...keys, ...parser.parse(Buffer.alloc(0), true)].map(({ key, value, expiresAtMs }) => [
     String(key),
     redisValueText(RedisValue.encoded(value)),

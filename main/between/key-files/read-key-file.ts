@@ -11,6 +11,8 @@ import type { FileKey } from './file-key.ts';
 import { KeyRowParser } from './key-rows.ts';
 import { KeyLineParser } from './read-lines.ts';
 
+const MOST_AT_ONCE = 20_000;
+
 export interface KeyFile {
   readonly path: string;
   readonly sizeBytes: number;
@@ -26,8 +28,13 @@ export async function* readKeyFile(
   const { encoding, text } = await readFileStart(path, sizeBytes, chosen);
   if (text.trim() === '') throw appError('bad_request', 'import.empty');
   const parser = /^\s*[{[]/.test(text) ? new KeyLineParser(nowMs) : new KeyRowParser(text, nowMs);
-  for await (const { utf8, isLast, readBytes } of readFileParts(path, encoding, signal))
-    yield { keys: parser.parse(utf8, isLast), readBytes };
+  for await (const { utf8, isLast, readBytes } of readFileParts(path, encoding, signal)) {
+    const keys: FileKey[] = [];
+    // Millions of rows may have waited behind a stray quote.
+    for (const key of parser.parse(utf8, isLast))
+      if (keys.push(key) === MOST_AT_ONCE) yield { keys: keys.splice(0), readBytes };
+    yield { keys, readBytes };
+  }
 }
 
 export interface KeyFileSurvey {

@@ -17,6 +17,8 @@ const t = terminalWords(en, ar);
 
 const PAGE_SIZE = 20;
 const MAX_LIMIT = 100_000;
+/** A reply is held until it is printed. `marsad documents --out` writes any amount. */
+const MAX_CHARACTERS = { usual: 1_000_000, withLimit: 30_000_000 };
 
 interface AskOptions extends ViewCommandOptions {
   readonly database?: string;
@@ -24,12 +26,13 @@ interface AskOptions extends ViewCommandOptions {
   readonly limit?: string;
 }
 
-/** Reads a cursor until it has given `limit` documents. */
+/** Reads a cursor until it has given `limit` documents, or as much text as may be held. */
 async function ask(
   { app, signal }: AppSession,
   asked: RpcRequestOf<'mongo.ask'>,
-  limit: number,
+  wanted: number | undefined,
 ): Promise<MongoCommandPage> {
+  const [limit, most] = wanted === undefined ? [PAGE_SIZE, MAX_CHARACTERS.usual] : [wanted, MAX_CHARACTERS.withLimit];
   const { cursorId, page: first } = await app.call(
     'mongo.ask',
     { ...asked, pageSize: Math.min(limit, 1000) },
@@ -37,7 +40,7 @@ async function ask(
   );
   let all = first;
   try {
-    while (all.hasMore && (all.documents ?? 0) < limit) {
+    while (all.hasMore && (all.documents ?? 0) < limit && (all.documents === null || all.text.length < most)) {
       const page = await app.call('mongo.askMore', { cursorId }, { signal });
       const documents = page.documents === null ? all.documents : (all.documents ?? 0) + page.documents;
       all = { ...page, documents, text: `${all.text}\n${page.text}`, tookMs: all.tookMs + page.tookMs };
@@ -65,7 +68,7 @@ export function registerMongoCommand(program: Command): void {
     json: { ...reply, replies: [reply] },
     async read(session, { database: chosen = '', member = '', ...options }, [argument = '']) {
       const limit =
-        options.limit === undefined ? PAGE_SIZE : parseIntegerOption('--limit', options.limit, [1, MAX_LIMIT]);
+        options.limit === undefined ? undefined : parseIntegerOption('--limit', options.limit, [1, MAX_LIMIT]);
       const { app, signal, printer } = session;
       const typed = await readScriptArgument(argument, signal);
       const profileId = (await connectProfile(session)).profile.id;

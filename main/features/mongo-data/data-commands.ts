@@ -25,6 +25,7 @@ export function registerCollections(program: Command): void {
   addView(program, {
     name: 'collections',
     description: t('help.collections'),
+    servers: ['mongo'],
     json: {
       ...rankedListJsonShape(),
       rows: [
@@ -57,6 +58,7 @@ export function registerFields(program: Command): void {
   addView<CollectionSample, ViewCommandOptions>(program, {
     name: 'fields <collection>',
     description: t('help.fields'),
+    servers: ['mongo'],
     json: {
       atMs: '',
       sampled: t('json.sampled'),

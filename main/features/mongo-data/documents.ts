@@ -35,6 +35,8 @@ import {
 import { readQueryPlan, openCursor, parseMongoQuery, type ParsedMongoQuery } from './query.ts';
 
 const COUNT_MS = 3_000;
+/** A larger collection is counted by its metadata, which is exact except after a crash of the server. */
+const MOST_COUNTED = 100_000;
 const OTHER_TYPES_MS = 1_000;
 /** A page ends where it weighs so much, however few documents it has. */
 const PAGE_BYTES = 4 * 1024 * 1024;
@@ -138,11 +140,12 @@ async function countOf(
 ): Promise<number | null> {
   if (stages !== null || (counting === 'quick' && documentEntries(filter).length > 0)) return null;
   const options = { ...MONGO_INSPECT_READ_OPTIONS, maxTimeMS: COUNT_MS, signal };
-  return queryOrNullOnTimeout({ database: collection.dbName, collection: collection.collectionName }, () =>
-    counting === 'quick'
-      ? collection.estimatedDocumentCount(options)
-      : collection.countDocuments(filter, { ...options, ...ofQuery }),
-  );
+  return queryOrNullOnTimeout({ database: collection.dbName, collection: collection.collectionName }, async () => {
+    const all = documentEntries(filter).length === 0 ? await collection.estimatedDocumentCount(options) : 0;
+    return counting === 'quick' || all > MOST_COUNTED
+      ? all
+      : collection.countDocuments(filter, { ...options, ...ofQuery });
+  });
 }
 
 /** Null where the user may not ask, or the server has its own words for it. */

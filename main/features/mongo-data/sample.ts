@@ -2,7 +2,8 @@
 
 import { ObjectId, type Collection, type Document } from 'mongodb';
 import type { CollectionSample, DocumentFieldNode } from '../../../shared/contract/mongo/data.ts';
-import { discard } from '../../../shared/errors/discard.ts';
+import { discard, discardAs } from '../../../shared/errors/discard.ts';
+import { storageStatsOf } from '../../servers/mongo/collections/list-collections.ts';
 import { withMongoErrors } from '../../servers/mongo/errors.ts';
 import { eachBsonField } from '../../servers/mongo/raw/bson.ts';
 import type { Session } from '../../fleet/session.ts';
@@ -15,7 +16,9 @@ import { openCollection } from './query.ts';
 const SAMPLE = 1_000;
 const ANSWER_MS = 20_000;
 /** Large documents are in the sample until it weighs so much. */
-const SAMPLE_BYTES = 32 * 1024 * 1024;
+const SAMPLE_BYTES = 16 * 1024 * 1024;
+/** To find the largest documents reads all of them, which would push the applications' data out of the cache. */
+const SCANNED = { bytes: 64 * 1024 * 1024, documents: 200_000 };
 const LARGEST = 5;
 const LARGEST_MS = 5_000;
 
@@ -27,9 +30,11 @@ export async function sampleCollection(
 ): Promise<CollectionSample> {
   const collection = await openCollection(session, namespace);
   return withMongoErrors(namespace, async () => {
-    const sampled = await sampleRawDocuments(collection, signal);
+    const stats = await statsOf(collection);
+    const sampled = await sampleOf(collection, signal, SAMPLE, stats);
     if (sampled.length === 0) await requireCollectionExists(collection);
-    const largest = await largestOf(collection);
+    const largest =
+      stats.bytes > SCANNED.bytes || stats.documents > SCANNED.documents ? null : await largestOf(collection);
     return {
       atMs,
       sampled: sampled.length,
@@ -60,12 +65,34 @@ export async function sampleFieldNames(
     .map(({ path, types }) => ({ name: path.replaceAll('[]', ''), type: types[0]?.name ?? '' }));
 }
 
+interface Stats {
+  readonly documents: number;
+  readonly bytes: number;
+}
+
+/** Zero for a view, and for a user who may not ask. */
+async function statsOf({ db, dbName: database, collectionName: name }: Collection): Promise<Stats> {
+  const stats = await storageStatsOf(db.client, { database, name }).catch(discardAs('unknown', null));
+  return { documents: Number(stats?.['count'] ?? 0), bytes: Number(stats?.['size'] ?? 0) };
+}
+
 export async function sampleRawDocuments(
   collection: Collection,
   signal: AbortSignal,
   size = SAMPLE,
 ): Promise<readonly Buffer[]> {
-  const stages = [{ $sample: { size } }];
+  return sampleOf(collection, signal, size, await statsOf(collection));
+}
+
+async function sampleOf(
+  collection: Collection,
+  signal: AbortSignal,
+  wanted: number,
+  stats: Stats,
+): Promise<readonly Buffer[]> {
+  // The server sorts the whole collection for a sample of more than a twentieth, so it is asked only for what will be read.
+  const fitting = stats.bytes > SAMPLE_BYTES ? Math.ceil((stats.documents * SAMPLE_BYTES) / stats.bytes) : wanted;
+  const stages = [{ $sample: { size: Math.max(1, Math.min(wanted, fitting)) } }];
   const found = collection.aggregate(stages, {
     ...MONGO_INSPECT_READ_OPTIONS,
     maxTimeMS: ANSWER_MS,

@@ -87,7 +87,10 @@ export async function readIndexes(
     const specs = await specsOf(collection);
     if (specs === null) return null;
     const [stats] = await collection
-      .aggregate([{ $collStats: { storageStats: {} } }], MONGO_INSPECT_READ_OPTIONS)
+      .aggregate(
+        [{ $collStats: { storageStats: {} } }, { $project: { 'storageStats.indexSizes': 1 } }],
+        MONGO_INSPECT_READ_OPTIONS,
+      )
       .toArray()
       .catch(discardAs('unknown', [])); // the list stands without sizes
     const uses = asked.answered.map(({ answer }) => answer.get(namespace) ?? null);

@@ -36,6 +36,7 @@ export function registerQueries(program: Command): void {
   addView(program, {
     name: 'queries',
     description: t('help.queries'),
+    servers: ['mongo'],
     json: {
       ...rankedListJsonShape(),
       sinceMs: t('json.since'),
@@ -81,6 +82,7 @@ export function registerOperations(program: Command): void {
   addView(program, {
     name: 'operations',
     description: t('help.operations'),
+    servers: ['mongo'],
     json: {
       ...rankedListJsonShape(),
       rows: [
@@ -116,6 +118,7 @@ export function registerPools(program: Command): void {
   addView(program, {
     name: 'pools',
     description: t('help.pools'),
+    servers: ['mongo'],
     json: {
       ...rankedListJsonShape(),
       rows: [
@@ -143,6 +146,7 @@ export function registerIndexes(program: Command): void {
   addView(program, {
     name: 'indexes',
     description: t('help.indexes'),
+    servers: ['mongo'],
     json: {
       ...rankedListJsonShape(),
       declaredFault: '',
@@ -171,6 +175,7 @@ export function registerElections(program: Command): void {
   addView(program, {
     name: 'elections',
     description: t('help.elections'),
+    servers: ['mongo'],
     json: {
       ...rankedListJsonShape(),
       sinceMs: t('json.since'),
@@ -195,6 +200,7 @@ export function registerReads(program: Command): void {
     name: 'read-preferences',
     alias: 'reads',
     description: t('help.reads'),
+    servers: ['mongo'],
     json: {
       atMs: '',
       ways: [

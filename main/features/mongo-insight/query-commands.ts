@@ -32,6 +32,7 @@ export function registerExplain(program: Command): void {
   addView<ExplainedQuery>(program, {
     name: 'explain <collection> <query>',
     description: t('help.explain'),
+    servers: ['mongo'],
     json: jsonOutputFields(
       'atMs',
       'plan',

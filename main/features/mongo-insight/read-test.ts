@@ -9,7 +9,7 @@ import type {
 import { mongoFigure, type MongoMember } from '../../../shared/model/mongo.ts';
 import type { Session } from '../../fleet/session.ts';
 import { toMongoError } from '../../servers/mongo/errors.ts';
-import { errorWording } from '../../kit/app-error.ts';
+import { errorPart, errorWording } from '../../kit/app-error.ts';
 import { DEFAULT_MONGO_PORT, type MongoAccess, type MongoReading } from '../../servers/mongo/mongo-access.ts';
 import { requireMongoWithState } from '../ask-members.ts';
 
@@ -41,6 +41,14 @@ async function tryWay(
   const admin = mongo.client().db('admin');
   const tookMs: number[] = [];
   const answers = new Map<string, number>();
+  const { members, summary } = reading;
+  // The driver would wait for one until its time is over.
+  if (
+    way === 'secondary' &&
+    summary.mode === 'replica-set' &&
+    Object.values(members).every(({ state }) => state !== 'SECONDARY')
+  )
+    return { way, servers: [], medianMs: null, lagMs: null, why: errorPart('mongo.no-member-answers', { role: way }) };
   try {
     for (let turn = 0; turn < ASKS; turn += 1) {
       signal.throwIfAborted();

@@ -15,6 +15,7 @@ export function registerUsers(program: Command): void {
   addView(program, {
     name: 'users',
     description: t('help.users'),
+    servers: ['mongo'],
     json: {
       ...rankedListJsonShape(),
       isOpen: t('json.open'),

@@ -11,6 +11,9 @@ import { appError } from '../../kit/app-error.ts';
 import { readRedisCommandDocs, readRedisCommandNames } from '../../servers/redis/typed/command-help.ts';
 import { routeCommandToNode, parseTypedRedisCommand } from '../../servers/redis/typed/typed-command.ts';
 import { formatRedisReply, redactRedisReply } from '../../servers/redis/typed/reply-text.ts';
+import { MOST_ELEMENTS_READ, readSizeOf } from '../../servers/redis/typed/read-size.ts';
+import type { RedisCommand } from '../../servers/redis/redis-access.ts';
+import { sum } from '../../../shared/backups/rto/restore-time.ts';
 import { isHarmlessRead } from '../../servers/redis/typed/harmless-reads.ts';
 import { redisCommandName } from '../../servers/redis/guard.ts';
 import { fleetReadErrorToAppError } from '../../../shared/model/fleet.ts';
@@ -46,10 +49,16 @@ export async function runUserRedisCommand(
     const { redisNodes, trouble } = await session.reading();
     if (trouble.redis?.code === 'denied') throw fleetReadErrorToAppError(trouble.redis);
     const nodes = presentIn(redisNodes);
+    const size = readSizeOf(command);
     const send = async ({ id, role }: RedisNode) => {
-      const commands = role === 'replica' && !isNonClusterNodeId(id) ? [['READONLY'], command] : [command];
-      const replies = await redis.inDatabase(database).pipeline(id, commands, { signal, timeoutMs: ANSWER_TIMEOUT_MS });
-      return replies.at(-1) ?? null;
+      const first = role === 'replica' && !isNonClusterNodeId(id) ? [['READONLY']] : [];
+      const ask = (commands: readonly RedisCommand[]) =>
+        redis.inDatabase(database).pipeline(id, [...first, ...commands], { signal, timeoutMs: ANSWER_TIMEOUT_MS });
+      // The command itself gets any error that a count gets, unless the user may only not count.
+      const elements = size?.bound(sum((await ask(size.counts)).filter((count) => typeof count === 'number'))) ?? 0;
+      if (elements > MOST_ELEMENTS_READ)
+        throw appError('limited', 'redis.typed-too-large', { elements }, { retryable: false });
+      return (await ask([command])).at(-1) ?? null;
     };
     const shards = nodes.filter(({ role, ranges }) => role === 'primary' && ranges.length > 0);
     // One shard's count would pass for that of the cluster.

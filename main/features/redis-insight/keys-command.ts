@@ -54,6 +54,7 @@ export function registerKeys(program: Command): void {
     name: 'keys',
     description: t('help.keys'),
     help: t('help.keys.more'),
+    servers: ['redis'],
     json: {
       status: 'done, stopped',
       databases: [jsonOutputFields('database', 'keys')],
@@ -135,6 +136,7 @@ export function registerKey(program: Command): void {
   addView<KeyDetails & { readonly range?: StreamRangeOptions }, KeyOptions>(program, {
     name: 'key <name>',
     description: t('help.key'),
+    servers: ['redis'],
     json: {
       key: keyShape(),
       ...jsonOutputFields('database', 'pattern', 'slot', 'server', 'type', 'encoding', 'ttlMs', 'bytes', 'length'),

@@ -30,6 +30,7 @@ export function registerSlowLog(program: Command): void {
   addView(program, {
     name: 'slowlog',
     description: t('help.slowlog'),
+    servers: ['redis'],
     json: {
       ...rankedListJsonShape(),
       rows: [jsonOutputFields('server', 'atMs', 'tookMs', 'command', 'client', 'clientName')],
@@ -44,6 +45,7 @@ export function registerClients(program: Command): void {
   addView(program, {
     name: 'clients',
     description: t('help.clients'),
+    servers: ['redis'],
     json: {
       ...rankedListJsonShape(),
       rows: [
@@ -65,6 +67,7 @@ export function registerCommands(program: Command): void {
     name: 'commandstats',
     alias: 'commands',
     description: t('help.commands'),
+    servers: ['redis'],
     json: {
       ...rankedListJsonShape(),
       rows: [
@@ -104,6 +107,7 @@ export function registerAsk(program: Command): void {
     alias: 'ask',
     description: t('help.ask'),
     help: t('help.ask.more'),
+    servers: ['redis'],
     json: { ...reply, replies: [reply] },
     async read(session, { node = '', ...options }, [argument = '']) {
       let database = parseDatabaseOption(options);

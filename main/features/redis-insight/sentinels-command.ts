@@ -20,6 +20,7 @@ export function registerSentinels(program: Command): void {
   addView(program, {
     name: 'sentinels',
     description: t('help.sentinels'),
+    servers: ['redis'],
     json: {
       master: t('json.master'),
       primary: t('json.primary'),

@@ -39,6 +39,7 @@ export function registerSettings(program: Command): void {
     alias: 'settings',
     description: t('help.settings'),
     help: t('help.settings.more'),
+    servers: ['redis'],
     json: {
       settings: {
         ...jsonOutputFields('atMs', 'nodes'),

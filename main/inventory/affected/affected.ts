@@ -1,9 +1,7 @@
 // Who and what a planned change affects: queues with their workers, file buckets, and change streams. It changes nothing.
 
-import { AppError } from '../../../shared/errors.ts';
 import { applicationLabel, type DataDeclaration, type Inventory } from '../../../shared/model/apps/inventory.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';
-import type { ServerContext } from '../../steps/step.ts';
 import type { SampledCollection } from '../collection-groups.ts';
 import type { SampledKeys } from '../key-sampler.ts';
 import type { Queue } from '../queues.ts';
@@ -149,22 +147,6 @@ export const PLAN_READING_MS = 2000;
 
 /** Workers that poll do so about every five seconds, or more often. */
 export const LONGEST_POLL_MS = 5300;
-
-/** It rejects only if it is cancelled: the checks of a plan report servers that do not answer. */
-export async function readAffected(context: ServerContext, change: DataChange): Promise<Affected> {
-  const { system, effect } = change;
-  const nobody = { system, effect, groups: [], streams: [], spoilsTokens: false, unread: [], isPartial: false };
-  try {
-    const found =
-      change.system === 'redis'
-        ? await (await import('./keys.ts')).readAffectedKeys(context, change)
-        : await (await import('./collections.ts')).readAffectedCollections(context, change);
-    return { ...nobody, ...found };
-  } catch (error) {
-    if (!(error instanceof AppError) || context.signal.aborted) throw error;
-    return { ...nobody, isPartial: true, unread: [error.message] };
-  }
-}
 
 export function labelOf({ applications }: Inventory, id: string | null): string {
   const application = applications.find((each) => each.id === id);

@@ -68,6 +68,7 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
       watchMs,
       pollMs: LONGEST_POLL_MS + IDLE_PRECISION_MS,
       otherKeys: old,
+      isAsked: change.effect === 'edits' ? isChosen : undefined,
       onKeys: (database, own) => keys.set(database, own),
     });
     const changed = change.old && !change.reachesNewer ? old : keys;

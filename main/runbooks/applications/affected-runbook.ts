@@ -9,12 +9,12 @@ import {
   affectedKey,
   mustStopFor,
   queueId,
-  readAffected,
   UNCHANGED_QUEUES,
   type Affected,
   type DataChange,
   type KeysChange,
 } from '../../inventory/affected/affected.ts';
+import { readAffected } from '../../inventory/affected/read-affected.ts';
 import {
   doubtLines,
   groupsInUse,

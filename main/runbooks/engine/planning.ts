@@ -23,7 +23,7 @@ import { privilegeLimits } from './harm/privileges.ts';
 import { withAllMissingPermissions } from './harm/redis-privileges.ts';
 import { wordingOfRun, evaluateCheckStep } from './steps.ts';
 import { needsOf } from '../../steps/needs.ts';
-import { runbookTargetAreas } from './target-locks.ts';
+import { runbookTargetAreas } from './plan/target-areas.ts';
 import { schemaIssueWording } from '../../kit/issue-wording.ts';
 import { FILL_IN } from '../../../shared/writers/marsad-command.ts';
 import { appError } from '../../kit/app-error.ts';

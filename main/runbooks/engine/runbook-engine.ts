@@ -45,7 +45,7 @@ import type { RunRecoveryRequest } from './recovery.ts';
 import { newestRunFirst } from './records/run-index.ts';
 import { createRunList } from './records/run-list.ts';
 import type { RunActions } from './run-actions.ts';
-import { runbookTargetAreas } from './target-locks.ts';
+import { runbookTargetAreas } from './plan/target-areas.ts';
 import { createRunWatcher } from './team/watch-runs.ts';
 import { isRunHalfDone } from './records/run-record.ts';
 

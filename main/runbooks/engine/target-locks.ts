@@ -14,11 +14,11 @@ import type { Runbook, RunbookContext } from './runbook.ts';
 import type { RunbookEngineOptions, StartRunRequest } from './engine-options.ts';
 import { appError } from '../../kit/app-error.ts';
 import { escapeFileName } from '../../kit/platform/file-names.ts';
+import { runbookTargetAreas } from './plan/target-areas.ts';
 import { loadRun } from './records/load-run.ts';
 import { isRunFinished } from '../../../shared/model/run.ts';
 import { needsOf } from '../../steps/needs.ts';
 
-type TargetArea = LeaseName['area'];
 type Unlock = () => Promise<void>;
 
 export interface TargetLocks {
@@ -133,15 +133,6 @@ function withoutLeases(contextOf: RunbookEngineOptions['contextOf']): OpenLeased
     verify: async () => undefined,
     close: async () => undefined,
   });
-}
-
-/** The kinds of servers that a plan is about. They are locked, and read again after a crash. `data`: of that plan. */
-export function runbookTargetAreas(
-  { area, holds }: Pick<Runbook, 'area' | 'holds'>,
-  data: unknown,
-): readonly TargetArea[] {
-  const named = (holds?.(data) ?? [area]).flatMap((one) => (one === 'backup' ? ['redis', 'mongo'] : [one]));
-  return (['redis', 'mongo'] as const).filter((one) => named.includes(one));
 }
 
 /**

@@ -5,7 +5,7 @@ import { discardAs } from '../../../../shared/errors/discard.ts';
 import { applicationNotesKey } from '../../../../shared/model/runs/conclusion.ts';
 import { wordingToText } from '../../../../shared/text.ts';
 import type { RunExecutionContext } from '../step-context.ts';
-import { runbookTargetAreas } from '../target-locks.ts';
+import { runbookTargetAreas } from '../plan/target-areas.ts';
 import {
   describeAbsences,
   findAbsences,

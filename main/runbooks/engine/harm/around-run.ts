@@ -3,7 +3,7 @@
 import type { FailedRunAftermath } from '../../../../shared/model/runs/aftermath.ts';
 import { wordingToText, type Wording } from '../../../../shared/text.ts';
 import { journalOfRun, type RunExecutionContext } from '../step-context.ts';
-import { runbookTargetAreas } from '../target-locks.ts';
+import { runbookTargetAreas } from '../plan/target-areas.ts';
 import type { PlannedEvents } from './continuity/continuity.ts';
 import { startHarmCheck, type HarmCheck } from './harm-check.ts';
 import { ANY_COLLECTION } from './losses.ts';

@@ -5,7 +5,7 @@ import type { Plan } from '../../../../shared/model/run.ts';
 import { engineText } from '../../../../shared/texts/texts.ts';
 import { isShard } from '../../../servers/mongo/reading/set-status.ts';
 import type { CheckStep, Runbook, RunbookContext } from '../runbook.ts';
-import { runbookTargetAreas } from '../target-locks.ts';
+import { runbookTargetAreas } from '../plan/target-areas.ts';
 import { ANY_COLLECTION } from './losses.ts';
 import { unknownIf, isServerFailure } from '../../../kit/evidence.ts';
 

@@ -7,7 +7,7 @@ import { MARSAD_DATABASE } from '../../../servers/mongo/mongo-access.ts';
 import { grantCommand, missingActions, roleOfAction } from '../../../servers/mongo/rights.ts';
 import { needsOf } from '../../../steps/needs.ts';
 import type { CheckStep, Runbook, RunbookContext } from '../runbook.ts';
-import { runbookTargetAreas } from '../target-locks.ts';
+import { runbookTargetAreas } from '../plan/target-areas.ts';
 import { redisPermissionGap } from './redis-privileges.ts';
 
 const LEASE = { namespace: `${MARSAD_DATABASE}.leases`, actions: ['find', 'insert', 'update'] };

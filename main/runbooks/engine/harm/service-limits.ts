@@ -7,7 +7,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { unknownIf, isServerFailure } from '../../../kit/evidence.ts';
 import type { WithholdableRedisCommand } from '../../../servers/redis/withheld.ts';
 import type { Runbook, RunbookContext } from '../runbook.ts';
-import { runbookTargetAreas } from '../target-locks.ts';
+import { runbookTargetAreas } from '../plan/target-areas.ts';
 import { engineText } from '../../../../shared/texts/texts.ts';
 import type { DeniedCommand } from '../../../servers/mongo/rights.ts';
 import { mergeNeeds } from '../../../steps/needs.ts';

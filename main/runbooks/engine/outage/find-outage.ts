@@ -6,7 +6,7 @@ import { errorPart, errorWording } from '../../../kit/app-error.ts';
 import { isMongoDriverError } from '../../../kit/evidence.ts';
 import { LEASE_TARGET_LABELS } from '../../lease/lease-errors.ts';
 import type { RunExecutionContext } from '../step-context.ts';
-import { runbookTargetAreas } from '../target-locks.ts';
+import { runbookTargetAreas } from '../plan/target-areas.ts';
 import { isOutageError } from '../../../servers/connect/server-error.ts';
 import { needsOf } from '../../../steps/needs.ts';
 import { reactionTo, type Reaction } from '../../../../shared/errors/kinds.ts';

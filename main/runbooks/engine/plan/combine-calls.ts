@@ -5,7 +5,7 @@ import { unqualifiedRunbookId } from '../../../../shared/runbook-id.ts';
 import { mergeNeeds, needsOf, type Needs } from '../../../steps/needs.ts';
 import { claimedKeys, claimedNamespaces } from '../harm/plan-scope.ts';
 import type { Runbook } from '../runbook.ts';
-import { runbookTargetAreas } from '../target-locks.ts';
+import { runbookTargetAreas } from './target-areas.ts';
 
 export type Call = readonly [runbook: Runbook, data: unknown];
 

@@ -15,7 +15,7 @@ import { continuityKey } from '../harm/continuity/watch.ts';
 import type { RunRecord } from '../records/run-record.ts';
 import type { ActStep, Runbook, RunbookContext, Step } from '../runbook.ts';
 import { journalOfRun, type RunExecutionContext } from '../step-context.ts';
-import { runbookTargetAreas } from '../target-locks.ts';
+import { runbookTargetAreas } from '../plan/target-areas.ts';
 import { claimOf, doClaimsCollide, replacedCollectionsOf, type RunClaim } from './claim.ts';
 import { countRedisTraces, redisTraceKindOf } from './redis-traces.ts';
 

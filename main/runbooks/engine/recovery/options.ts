@@ -27,7 +27,7 @@ import type { RunbookEngineParts } from '../start-run.ts';
 import { createStepContext, journalOfRun, NEVER_ABORTED_SIGNAL, rejectJournalWrite } from '../step-context.ts';
 import { completionOfBegunAct, hasRunCommitted, pollStepCompletion } from '../steps.ts';
 import { actsBeyondJournal, requireNotRunningElsewhere, takeOverObstacle } from '../team/take-over.ts';
-import { runbookTargetAreas } from '../target-locks.ts';
+import { runbookTargetAreas } from '../plan/target-areas.ts';
 
 export function requireRecoverable(record: RunRecord): void {
   if (runNeedsRecovery(record)) return;

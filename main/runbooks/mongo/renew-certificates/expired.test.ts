@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runbookTargetAreas } from '../../engine/target-locks.ts';
+import { runbookTargetAreas } from '../../engine/plan/target-areas.ts';
 import { planExpiredCertRenewal } from './expired.ts';
 import { renewMongoCertsRunbook } from './renew-certificates.ts';
 

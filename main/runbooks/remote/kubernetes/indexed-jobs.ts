@@ -7,7 +7,7 @@ import { discardAs } from '../../../../shared/errors/discard.ts';
 import type { BackupPartRunner } from '../../../backup/context.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { KUBE_JOBS_RESOURCE, KubeClient } from '../../../servers/kubernetes/client.ts';
-import type { BackupPartJobSettings } from './parts-file.ts';
+import type { BackupPartJobSettings } from './job-settings.ts';
 import { retry, isUnanswered } from '../../../../shared/errors/retry.ts';
 import { monotonicClock } from '../../../kit/system-clock.ts';
 

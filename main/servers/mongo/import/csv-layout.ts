@@ -51,8 +51,7 @@ export function detectCsvTable(start: FileStart, options: CsvTableOptions): CsvT
   const newline = /^[^\n]*\r(?!\r*\n)/.test(text.slice(0, GUESS_LENGTH).replaceAll(/"[^"]*"/g, '')) ? '\r' : '\n';
   const declared = /^"?sep=(.)"?[\r\n]/.exec(text)?.[1];
   const recordsOf = (dialect: CsvDialect): readonly CsvRecord[] =>
-    new CsvSplitter(dialect)
-      .split(Buffer.from(text), start.isWhole)
+    [...new CsvSplitter(dialect).split(Buffer.from(text), start.isWhole)]
       .slice(declared ? 1 : 0, (options.headerLine ?? 0) + EXAMINED_ROWS)
       .filter(({ line }) => line <= (options.lastLine ?? Infinity));
   const delimiter = options.delimiter ?? declared ?? guessDelimiter(text.slice(0, GUESS_LENGTH), newline);
@@ -89,7 +88,9 @@ function guessDelimiter(text: string, newline: CsvDialect['newline']): string {
   if (/^_id(?:,[^;\t|\n ][^;\t|\n]*)?\r?\n/.test(text)) return ',';
   const bytes = Buffer.from(text);
   const scored = Object.values(CSV_DELIMITERS).map((delimiter) => {
-    const records = new CsvSplitter({ delimiter, newline }).split(bytes, true).filter((each) => each.hasValueFrom(0));
+    const records = [...new CsvSplitter({ delimiter, newline }).split(bytes, true)].filter((each) =>
+      each.hasValueFrom(0),
+    );
     const widths = records
       .filter(({ length, hasOpenQuote }) => length > 1 && !hasOpenQuote)
       .map(({ length }) => length);

@@ -123,13 +123,12 @@ export class CsvSplitter {
     this.#width = width;
   }
 
-  /** The records that end in this part of the file. */
-  split(part: Buffer, isLast: boolean): CsvRecord[] {
+  /** The records that end in this part of the file. They come one by one, because millions may have waited behind a stray quote. */
+  *split(part: Buffer, isLast: boolean): Generator<CsvRecord> {
     const all = this.#unfinished.add(part, isLast);
-    if (all === null) return [];
+    if (all === null) return;
     const bytes = isLast ? all : all.subarray(0, all.lastIndexOf(this.#newline) + 1);
     const isGuarded = this.#dialect.ownExport !== undefined;
-    const records: CsvRecord[] = [];
     let from = 0;
     while (from < bytes.length) {
       const end = this.#scan(bytes, from, true);
@@ -137,12 +136,11 @@ export class CsvSplitter {
       const isWhole = typeof end === 'number' && !this.#hasSwallowedRows(bytes, from, end);
       if (!isWhole) this.#faultLine = Math.max(this.#faultLine, this.#line + this.#lineBreaks);
       const to = isWhole ? end : (this.#scan(bytes, from, false) as number);
-      records.push(new CsvRecord(this.#line, bytes.subarray(from, to), this.#bounds, !isWhole, isGuarded));
+      yield new CsvRecord(this.#line, bytes.subarray(from, to), this.#bounds, !isWhole, isGuarded);
       this.#line += this.#lineBreaks + 1;
       from = to;
     }
     this.#unfinished.keep(all.subarray(from), this.#line);
-    return records;
   }
 
   /** Returns where the next record begins. `open`: the bytes end inside quotes. `stray`: text follows a closing quote. */

@@ -52,10 +52,9 @@ export class CsvRowReader implements ImportRowReader<CsvRecord> {
     this.#fields = fieldsOf(leaves, 0);
   }
 
-  split(utf8: Buffer, isLast: boolean): readonly CsvRecord[] {
-    return this.#splitter
-      .split(utf8, isLast)
-      .filter((record) => isBelowHeader(record, this.#table) && !isRepeatedHeader(record, this.#table));
+  *split(utf8: Buffer, isLast: boolean): Generator<CsvRecord> {
+    for (const record of this.#splitter.split(utf8, isLast))
+      if (isBelowHeader(record, this.#table) && !isRepeatedHeader(record, this.#table)) yield record;
   }
 
   write(record: CsvRecord, out: BsonWriter): void {

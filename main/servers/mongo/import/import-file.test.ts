@@ -75,7 +75,7 @@ test('CSV is split as Papa Parse splits it, up to the first wrong quote', () => 
       const [text, dialect] = [`${pieces.join('')}\n`, { delimiter, newline: '\n' }] as const;
       const expected: unknown[] = [];
       Papa.parse(text, { ...dialect, step: ({ data, errors }) => expected.push(errors.length > 0 ? null : data) });
-      const records = new CsvSplitter(dialect).split(Buffer.from(text), true);
+      const records = [...new CsvSplitter(dialect).split(Buffer.from(text), true)];
       const length = expected.includes(null) ? expected.indexOf(null) + 1 : expected.length - 1;
       assert.deepEqual(
         records.slice(0, length).map(({ cells, hasOpenQuote }) => (hasOpenQuote ? null : cells)),
@@ -284,8 +284,8 @@ test('no byte is searched more than a few times, whatever the quotes are', () =>
     };
     Buffer.concat = (parts) => new Proxy(concat(parts.map((part) => part.slice())), counting) as Buffer<ArrayBuffer>;
     try {
-      for (let at = 0; at < content.length; at += 50) splitter.split(content.subarray(at, at + 50), false);
-      splitter.split(Buffer.alloc(0), true);
+      for (let at = 0; at < content.length; at += 50) Array.from(splitter.split(content.subarray(at, at + 50), false));
+      Array.from(splitter.split(Buffer.alloc(0), true));
     } finally {
       Buffer.concat = concat;
     }

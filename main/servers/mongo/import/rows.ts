@@ -14,7 +14,7 @@ export interface ImportRow {
 
 export interface ImportRowReader<Own extends ImportRow = ImportRow> {
   /** The rows that end in this part of the file. It keeps the rest for the next call. */
-  split(utf8: Buffer, isLast: boolean): readonly Own[];
+  split(utf8: Buffer, isLast: boolean): Iterable<Own>;
   /** Writes the row as one document, or throws an AppError that says why it is rejected. */
   write(row: Own, out: BsonWriter): void;
 }

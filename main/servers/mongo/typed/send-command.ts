@@ -114,11 +114,12 @@ export async function* sendTypedCommand(
     }
     // One document is read ahead, so that no page promises another that is empty. A cursor that waits for changes ends where it has none.
     for (let hasMore = true; hasMore;) {
-      if (waiting.length <= pageSize && isOpen()) waiting = waiting.concat(await next());
-      const page: string[] = [];
-      for (let length = 0; waiting.length > 0 && page.length < pageSize && length < PAGE_CHARACTERS;)
-        length += page[page.push(print(waiting.shift())) - 1]!.length;
       if (waiting.length === 0 && isOpen()) waiting = await next();
+      const page: string[] = [];
+      for (let length = 0; waiting.length > 0 && page.length < pageSize && length < PAGE_CHARACTERS;) {
+        length += page[page.push(print(waiting.shift())) - 1]!.length;
+        if (waiting.length === 0 && isOpen()) waiting = await next();
+      }
       hasMore = waiting.length > 0;
       yield { text: page.join('\n'), documents: page.length, hasMore };
     }
