@@ -178,6 +178,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     outlookOf: (profileId) => outlooks.get(profileId) ?? [],
     recall: (...asked) => recall(...asked),
     lingerMs: 300_000, // the shortest chart
+    measuresCollections: options.servers === undefined,
   });
 
   const openMoves = async () => (await import('./between/move/move-files.ts')).createMoveFiles(paths.data, reportFile);

@@ -124,6 +124,7 @@ export interface SessionOptions extends Omit<DatabaseAccesses, 'tunnel'>, Recoll
   readonly isBackupRunning: () => boolean;
   /** How long it goes on reading when nobody watches any more. */
   readonly lingerMs: number;
+  readonly measuresCollections?: boolean | undefined;
   readonly onTick: (state: FleetState) => void;
 }
 
@@ -169,7 +170,9 @@ export function createSession(options: SessionOptions): Session {
     redis: reader(redis && (() => redis.read({ allowsSplit: true }))),
     mongo: reader(mongo && (() => mongo.read({ allowsSplit: true }))),
     collections: reader(
-      mongo && (() => mongo.readCollections(onlookers > 0 ? 'all' : 'in-turn')),
+      mongo && options.measuresCollections !== false
+        ? () => mongo.readCollections(onlookers > 0 ? 'all' : 'in-turn')
+        : null,
       COLLECTIONS_PERIOD_MS,
     ),
     backups: reader(hasStore ? () => backups.read() : null, BACKUPS_PERIOD_MS),

@@ -17,8 +17,6 @@ export const applicationsContract = {
     'read',
     ProfileIdInput.extend({
       isWatched: z.boolean().default(true),
-      /** Takes a moment. It watches nothing, and a few keys stand for each family. */
-      isQuick: z.boolean().default(false),
       systems: z.array(DataDeclarationSchema.shape.system).optional(),
     }),
   ),

@@ -8,11 +8,10 @@ import type { Feature, Services } from '../feature.ts';
 export const feature: Feature<typeof applicationsContract, Services<'fleet' | 'declarations' | 'contextOf'>> = {
   contract: applicationsContract,
   start: ({ fleet, declarations, contextOf }) => ({
-    'applications.read': async ({ profileId, isWatched, isQuick, systems }, { signal }) => {
+    'applications.read': async ({ profileId, isWatched, systems }, { signal }) => {
       await fleet.connect(profileId, {});
       return readInventory(await contextOf(profileId, signal), {
-        depth: isWatched && !isQuick ? 'usage' : 'data',
-        ...(isQuick && { isAsked: () => false }),
+        depth: isWatched ? 'usage' : 'data',
         withRecords: true,
         ...(systems && { systems }),
       });

@@ -28,6 +28,7 @@ export function registerCache(program: Command): void {
   addView<ReturnType<typeof cacheView>>(program, {
     name: 'cache',
     description: t('help.cache'),
+    servers: ['redis'],
     json: {
       atMs: '',
       isBehindProxy: '',

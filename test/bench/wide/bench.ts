@@ -11,6 +11,8 @@ import { PATIENCE_MS, timeCommand, timeScreens, type Timing } from './timings.ts
 import { READS_ALL, workOn } from './work.ts';
 
 const WORST = 10;
+/** The exit codes of a plan for Sentinel on a cluster, for example. */
+const DOES_NOT_APPLY: readonly (number | null)[] = [2, 4];
 const MOST_BLOCKED_MS = 50;
 const SCREEN_MS = 1000;
 /** A console reads its board all the time, so a smaller count says nothing. */
@@ -29,7 +31,7 @@ const describe = ({
   `exit ${code}, ${(ms / 1000).toFixed(1)} s, processor ${cpuSeconds?.toFixed(1)} s, ${Math.round((peakBytes ?? 0) / 1e6)} MB, ` +
   `Redis ${redisCommands} commands and ${blockedMs} ms, MongoDB ${mongoCommands} commands and ${examined} documents`;
 
-async function timeAll(shape: Shape): Promise<ReadonlyMap<string, Timing>> {
+async function timeAll(shape: Shape, applies: (name: string) => boolean): Promise<ReadonlyMap<string, Timing>> {
   const [lifetime, timings] = [new Lifetime('wide'), new Map<string, Timing>()];
   const only = new RegExp(process.env['MARSAD_BENCH_ONLY'] ?? '');
   const note = (name: string, timing: Timing): void => (
@@ -44,7 +46,8 @@ async function timeAll(shape: Shape): Promise<ReadonlyMap<string, Timing>> {
       (await timeCommand(deployment, ['run', 'backup.take', 'verify=false', '--yes'], 10 * PATIENCE_MS)).code,
       0,
     );
-    for (const { name, words } of work) if (only.test(name)) note(name, await timeCommand(deployment, words));
+    for (const { name, words } of work)
+      if (only.test(name) && applies(name)) note(name, await timeCommand(deployment, words));
     for await (const [name, timing] of timeScreens(lifetime, deployment, (each) => only.test(each))) note(name, timing);
     return timings;
   } finally {
@@ -81,7 +84,8 @@ export async function bench(): Promise<readonly BenchRow[]> {
   const shape =
     LARGE[process.env['MARSAD_BENCH_SHAPE'] ?? 'usual'] ??
     assert.fail(`The shapes are ${Object.keys(LARGE).join(', ')}.`);
-  const [tiny, large] = [await timeAll(TINY), await timeAll(shape)];
+  const tiny = await timeAll(TINY, () => true);
+  const large = await timeAll(shape, (name) => !DOES_NOT_APPLY.includes(tiny.get(name)!.code));
   const rows = Array.from(large, ([name, timing]) => rowOf(name, tiny.get(name)!, timing)).toSorted(
     (a, b) => b.ours - a.ours,
   );

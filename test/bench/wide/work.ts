@@ -33,9 +33,7 @@ const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
 
 const parametersOf = ({ primary, replica }: Deployment): Readonly<Record<string, string>> => ({
   ...Object.fromEntries(['restore', 'verify', 'drill', 'delete'].map((name) => [`backup.${name}`, 'set=newest'])),
-  ...Object.fromEntries(
-    ['reindex', 'compact', 'validate', 'drop-collection'].map((name) => [`mongo.${name}`, 'namespace=shop.orders']),
-  ),
+  ...Object.fromEntries(['reindex', 'drop-collection'].map((name) => [`mongo.${name}`, 'namespace=shop.orders'])),
   'redis.failover': `replica=${replica}`,
   'redis.remove-node': `node=${replica}`,
   'redis.rebalance': `weights=${primary}=0`,
@@ -48,7 +46,9 @@ const parametersOf = ({ primary, replica }: Deployment): Readonly<Record<string,
   'mongo.archive': 'namespace=shop.orders date=at olderThan=180d',
   'mongo.update-documents': "namespace=shop.blobs filter={} 'update={$set: {seen: true}}'",
   'mongo.delete-documents': 'namespace=shop.orders \'filter={status: "open"}\'',
-  'maintenance.weekly': 'collections=shop.orders',
+  ...Object.fromEntries(
+    ['maintenance.weekly', 'mongo.compact', 'mongo.validate'].map((id) => [id, 'collections=shop.orders']),
+  ),
 });
 
 /** Their answer needs all the data of a key, a collection or a deployment. */

@@ -29,7 +29,7 @@ const callsOf = async (name: string) =>
 test('a typed read of a whole large key is not sent, and a part of it is', async () => {
   await desk.ending(4, ['redis-command', 'HGETALL big']);
   assert.equal(await callsOf('hgetall'), 0);
-  assert.match(await desk.ending(0, ['redis-command', 'HGET big 29999']), /"29999"/);
+  assert.match(await desk.ending(0, ['redis-command', 'HGET big 29999']), /^29999$/m);
 });
 
 test('the edit of one field asks only a few other keys for their type', async () => {
@@ -56,6 +56,13 @@ test('a page and a sample of a large collection do not read all of it', async ()
   assert.equal(JSON.parse((await desk.marsad(['documents', 'shop.orders', '--json'])).stdout).count, 210_000);
   await desk.ending(0, ['fields', 'shop.orders']);
   assert.ok((await examined()) - before < 10_000);
+});
+
+test('a command about MongoDB that shows no sizes measures no collection', async () => {
+  const measured = async () => (await status()).metrics.aggStageCounters.$collStats;
+  const before = await measured();
+  await desk.ending(0, ['top']);
+  assert.equal(await measured(), before);
 });
 
 test('a typed find of large documents stops early, and says that there are more', async () => {

@@ -1,6 +1,7 @@
 // BSON documents as values that the driver sends back byte for byte. A plain object cannot always do that: JavaScript sorts integer-like
 // keys, keeps one of two equal keys, and has no value for some BSON types.
 
+import { isUtf8 } from 'node:buffer';
 import { BSON, type Document, ObjectId } from 'mongodb';
 
 export const { BSONType } = BSON;
@@ -95,6 +96,8 @@ export function decodeBsonElement(element: BsonElement): unknown {
   if (element.type === BSONType.object) return decodeDocument(element.bytes);
   if (element.type === BSONType.array)
     return parseBsonElements(element.bytes).map(([, item]) => decodeBsonElement(item));
+  const common = decodeCommonValue(element);
+  if (common !== undefined) return common;
   try {
     const value = bsonToDriverValue(element);
     if (isSameBsonElement(toBsonElement(value), element)) return value;
@@ -102,6 +105,26 @@ export function decodeBsonElement(element: BsonElement): unknown {
     if (!BSON.BSONError.isBSONError(error)) throw error;
   }
   return new RawValue(element);
+}
+
+const LAST_DATE_MS = 8.64e15;
+
+/** Undefined unless the value is certain to be encoded as it was. To find that out by encoding it takes ten times as long. */
+function decodeCommonValue({ type, bytes }: BsonElement): unknown {
+  switch (type) {
+    case BSONType.int:
+      return new BSON.Int32(bytes.readInt32LE());
+    case BSONType.double:
+      return Number.isNaN(bytes.readDoubleLE()) ? undefined : new BSON.Double(bytes.readDoubleLE());
+    case BSONType.string:
+      return isUtf8(bytes.subarray(4)) && bytes.at(-1) === 0 ? bytes.toString('utf8', 4, bytes.length - 1) : undefined;
+    case BSONType.date: {
+      const milliseconds = Number(bytes.readBigInt64LE());
+      return Math.abs(milliseconds) <= LAST_DATE_MS ? new Date(milliseconds) : undefined;
+    }
+    default:
+      return undefined;
+  }
 }
 
 const KEEP_TYPES = { promoteValues: false, bsonRegExp: true, validation: { utf8: false } } as const;
