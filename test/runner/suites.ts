@@ -35,7 +35,7 @@ export function testFilesOf(suite: Suite): string[] {
  */
 const JOB_PATTERNS = {
   recovery: /^main\/backup\/|^test\/integration\/(?:backup|restore|revert|continuous)\/|\/proofs-recovery-/,
-  core: /\/(?:cli|cli-runs|redis-slots|stray-keys|behaviours|ssh-tunnel|recorder|readme|first-hour|redis-insight|alerts|harm-check|lease|runbook-files|incident|edge|lag-suspects|loading|install|roadmap|scorecard|redis-ask|class-lab|key-guards|proofs-core|masked-refresh|masked-refresh-edges|refresh-source|unmasked|slot-failovers|failover-killed|there-and-back)\.full\.|^test\/integration\/undo\//,
+  core: /\/(?:cli|cli-runs|redis-slots|stray-keys|behaviours|ssh-tunnel|recorder|readme|first-hour|redis-insight|alerts|harm-check|lease|runbook-files|incident|edge|lag-suspects|loading|install|roadmap|scorecard|redis-ask|class-lab|key-guards|proofs-core|masked-refresh|masked-refresh-edges|refresh-source|unmasked|slot-failovers|failover-killed|there-and-back|large-data)\.full\.|^test\/integration\/undo\//,
   proofs: /\/proofs-/,
   stories: /\.spec\.ts$/,
   systems: /^/,
