@@ -27,6 +27,8 @@ export interface MoveProgress {
   readonly pauseMs: number | null;
   /** What the receiving side cannot take. Each of them blocks a switch. */
   readonly obstacles: readonly Wording[];
+  /** `obstacles` name servers that did not answer at the last reading, and nothing about the data. */
+  readonly hasOutage?: true;
   /** Commands and transactions of the applications that the receiving cluster would refuse with CROSSSLOT. */
   readonly crossSlot: { readonly count: number; readonly example: string } | null;
   /** Why it does not get on now. It keeps trying. */

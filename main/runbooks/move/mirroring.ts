@@ -49,6 +49,9 @@ interface Listeners {
   report?(error: unknown): void;
 }
 
+const withoutOutage = ({ hasOutage, ...progress }: MoveProgress): MoveProgress =>
+  hasOutage ? { ...progress, obstacles: [] } : progress;
+
 export async function mirroring<Result>(
   turn: MoveTurn,
   { onProgress, report = () => undefined }: Listeners,
@@ -95,7 +98,7 @@ export async function mirroring<Result>(
         resyncs: move.resyncs,
         toError,
       },
-      lastProgressOf(move, saved, system),
+      lastProgressOf(move, { ...saved, progress: saved.progress.map(withoutOutage) }, system),
     );
   const mirrors = move.systems.map(mirrorOf);
 
@@ -119,7 +122,7 @@ export async function mirroring<Result>(
   async function save(): Promise<void> {
     const progress = mirrors.map((mirror) => {
       const [own, silent] = [mirror.progress(), outages.get(mirror.system) ?? []];
-      return silent.length > 0 ? { ...own, obstacles: silent, pauseMs: null } : own;
+      return silent.length > 0 ? { ...own, obstacles: silent, hasOutage: true as const, pauseMs: null } : own;
     });
     onProgress?.(progress);
     const checkpoint = {

@@ -61,7 +61,10 @@ async function readCopy(context: RunbookContext, data: SwitchData): Promise<Read
     isHeld: isClaimAlive(move.holder),
     nameOf: String,
   });
-  const [reason] = progress.flatMap(({ error, obstacles }) => (error ? errorWordingWithHint(error) : obstacles));
+  // A reported outage may be over, and the other checks ask the servers themselves.
+  const [reason] = progress.flatMap(({ error, obstacles, hasOutage }) =>
+    error ? errorWordingWithHint(error) : hasOutage ? [] : obstacles,
+  );
   if (isFollowed && reason) return { ok: false, text: text('check.failed', { reason }) };
   const [crossSlot] = progress.flatMap((each) => each.crossSlot ?? []);
   if (crossSlot && !data.acceptsCrossSlot)
