@@ -36,8 +36,8 @@ export async function areEqual(sides: readonly Store[]): Promise<boolean> {
   return isDeepStrictEqual(source, target);
 }
 
-export const untilEqual = (sides: readonly Store[]) =>
-  waitFor(() => areEqual(sides), { what: 'both sides are equal', intervalMs: 500 });
+export const untilEqual = (sides: readonly Store[], intervalMs = 500) =>
+  waitFor(() => areEqual(sides), { what: 'both sides are equal', intervalMs });
 
 export type RedisStore = Awaited<ReturnType<typeof startRedis>>;
 

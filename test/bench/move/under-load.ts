@@ -68,7 +68,8 @@ async function openScene(lifetime: Lifetime, times: number) {
   /** Stops the clients. Equal sides could both lack a write, so the increments are counted too. */
   async function requireEveryWrite(): Promise<void> {
     const seen = await ask('stop');
-    await Promise.all([untilEqual(redis), untilEqual(mongo)]);
+    // DEBUG DIGEST blocks Redis for seconds, so the follower needs time between two of them.
+    await Promise.all([untilEqual(redis, scaled(30_000)), untilEqual(mongo)]);
     const visits = await mongo[1].orders.aggregate([{ $group: { _id: null, sum: { $sum: '$visits' } } }]).next();
     const sums = { redis: 0, mongo: Number(visits!['sum']) };
     await inBatches(COUNTERS, async (numbers) => {
