@@ -56,7 +56,14 @@ export const trials: readonly Trial[] = [
       await expect(on, 'data.proven', 'stale');
 
       const stores = [{ kind: 'local' as const, id: 'local', folder: on.store }];
-      const other = await console({ redisSeeds, passphrase: 'a long sentence', profile: { id: 'other', stores } });
+      // A backup belongs to the servers that it was taken of, whatever their connection is called.
+      await expect(await console({ redisSeeds, profile: { id: 'twin', stores } }), 'data.recent-backup', 'earned');
+      const elsewhere = await servers.redisNode({ settings: { 'repl-diskless-sync-delay': '0' } });
+      const other = await console({
+        redisSeeds: [`127.0.0.1:${elsewhere.port}`],
+        passphrase: 'a long sentence',
+        profile: { id: 'other', stores },
+      });
       await expect(other, 'data.recent-backup', 'missing', /for this connection/);
       await runRunbook(other, 'backup.take');
       await expect(other, 'data.encrypted', 'earned');
