@@ -37,6 +37,7 @@ export async function runUnattended({ runbooks }: ContinuousServices, wanted: Un
     planHash: plan.hash,
     confirmation: profile.name,
     reason: REASON,
+    isRoutine: true,
     production: profile.environment === 'production',
   });
   wanted.onStarted?.();

@@ -47,9 +47,9 @@ function ownHandlers({
     },
     'runbooks.plan': ({ profileId, runbookId, parameters, from }) =>
       runbooks.plan(profileId, runbookId, parameters, from),
-    'runbooks.start': async ({ on: _on, ...request }) => {
+    'runbooks.start': async ({ on: _on, ...request }, { signal }) => {
       const production = fleet.profile(request.profileId).environment === 'production';
-      return { runId: await runbooks.start({ ...request, production }) };
+      return { runId: await runbooks.start({ ...request, production, signal }) };
     },
     'runs.list': (filter) => runbooks.history(filter),
     'runs.watch': () => ({ live: runbooks.runs }),

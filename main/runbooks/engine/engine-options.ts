@@ -75,4 +75,8 @@ export interface StartRunRequest {
   readonly parentRunId?: string | null;
   readonly incidentId?: string | null;
   readonly scheduleId?: string | null;
+  /** Marsad starts this run by itself. Nobody can foresee it, so other runs wait for it before they are refused. */
+  readonly isRoutine?: boolean;
+  /** Ends that wait. A run that has begun goes on. */
+  readonly signal?: AbortSignal;
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { AppError } from '../../../shared/errors.ts';
 import { engineBench, fileRunbook, killAt, startRun, waitForStep } from '../../../test/fixtures/bench/file-runbook.ts';
+import { clockAhead } from '../../../test/fixtures/clocks/clock-ahead.ts';
 import { takeWay } from '../../../test/fixtures/take-way.ts';
 import { createAuditLog } from '../../kit/audit/audit-log.ts';
 import { systemClock } from '../../kit/system-clock.ts';
@@ -76,6 +77,35 @@ test('a run is refused for a changed plan, a failing check, invalid parameters o
     { environment: 'production' },
   );
 });
+
+test('a run waits for a routine run of this machine, until that ends, the time is over or the caller gives up', () =>
+  engineBench(async ({ server, engine, open }) => {
+    await writeFile(server, 'x');
+    const { hash: planHash } = await engine.plan('lab', 'file.set', { value: 'x' });
+    await writeFile(`${server}.hold`, '');
+    const routine = await startRun(engine, 'x', { isRoutine: true });
+    await waitForStep(engine, routine, 'one');
+    const clock = clockAhead();
+    const other = await open(undefined, { clock });
+    const outcomeSoon = (start) => Promise.race([start.catch(({ code }) => code), systemClock.sleep(600)]);
+
+    await assert.rejects(startRun(other, 'x', { isRoutine: true }), { code: 'conflict' });
+    const caller = new AbortController();
+    const [givenUp, tooLate] = [startRun(engine, 'x', { signal: caller.signal }), startRun(other)];
+    assert.deepEqual(await Promise.all([givenUp, tooLate].map(outcomeSoon)), [undefined, undefined]);
+    caller.abort(new Error('Ctrl-C'));
+    await assert.rejects(givenUp, /Ctrl-C/);
+    const skipping = setInterval(() => clock.skip(60_000), 50);
+    await assert
+      .rejects(tooLate, { code: 'conflict', message: new RegExp(routine) })
+      .finally(() => clearInterval(skipping));
+
+    const patient = startRun(other, 'x', { planHash });
+    assert.equal(await outcomeSoon(patient), undefined);
+    await rm(`${server}.hold`);
+    assert.equal((await engine.settled(routine)).run.status, 'done');
+    assert.equal((await other.settled(await patient)).run.status, 'done');
+  }));
 
 test('a second run on the same servers is refused, from this console and from another, and a cancel cleans up', () =>
   engineBench(async ({ server, engine, open }) => {

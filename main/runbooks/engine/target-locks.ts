@@ -39,6 +39,7 @@ export interface TargetLockRequest {
   readonly takeOver: NonNullable<StartRunRequest['takeOver']> | null;
   /** True when an existing run goes on. Then the run itself is locked as well. */
   readonly isKnownRun: boolean;
+  readonly isRoutine?: boolean;
 }
 
 interface TargetHold {
@@ -53,7 +54,7 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
   const { dataFolder, contextOf, openRun = withoutLeases(contextOf) } = options;
   const lock = createMachineLock(dataFolder);
   return {
-    async hold({ runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun }) {
+    async hold({ runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun, isRoutine = false }) {
       const controller = new AbortController();
       const onLost = (error: AppError): void => controller.abort(error);
       // Few commands start a run, so the others do not load these.
@@ -65,7 +66,11 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
       const targets = names.map(({ area, scope }) => `${profileId}.${area}.${scope}`);
       const needs = needsOf(runbook, data);
       const own = dryRun ? [] : (needs.locks ?? []);
-      const unlock = await lock([...targets, ...own, ...(isKnownRun ? [`run.${runId}`] : [])], runId, onLost);
+      const unlock = await lock(
+        [...targets, ...own, ...(isKnownRun ? [`run.${runId}`] : [])],
+        { runId, isRoutine },
+        onLost,
+      );
       const others: LeasedRun[] = [];
       const closeOthers = () => Promise.all(others.map((other) => other.close()));
       try {
@@ -111,7 +116,7 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
         throw error;
       }
     },
-    lockRun: (runId) => lock([`run.${runId}`], runId, () => undefined),
+    lockRun: (runId) => lock([`run.${runId}`], { runId }, () => undefined),
   };
 }
 
@@ -155,10 +160,14 @@ function leaseNamesOf(runbook: Runbook, data: unknown): LeaseName[] {
 }
 
 /** Takes all locks or none. Throws `conflict` and names the run that holds one. `onLost`: another process took one from us. */
-type MachineLock = (names: readonly string[], runId: string, onLost: (error: AppError) => void) => Promise<Unlock>;
+type MachineLock = (names: readonly string[], run: HoldingRun, onLost: (error: AppError) => void) => Promise<Unlock>;
 
-interface Holder {
+interface HoldingRun {
   readonly runId: string;
+  readonly isRoutine?: boolean;
+}
+
+interface Holder extends HoldingRun {
   readonly process: ProcessIdentity;
 }
 
@@ -169,12 +178,12 @@ const DEAD_STALE_MS = 2_000;
 
 function createMachineLock(dataFolder: string): MachineLock {
   const folder = join(dataFolder, 'locks');
-  const heldHere = new Map<string, string>();
+  const heldHere = new Map<string, HoldingRun>();
 
-  async function lockOne(name: string, runId: string, onLost: (error: AppError) => void): Promise<Unlock> {
+  async function lockOne(name: string, run: HoldingRun, onLost: (error: AppError) => void): Promise<Unlock> {
     const holding = heldHere.get(name);
     if (holding !== undefined) throw heldBy(holding);
-    heldHere.set(name, runId);
+    heldHere.set(name, run);
     try {
       await mkdir(folder, { recursive: true, mode: 0o700 });
       const file = join(folder, escapeFileName(encodeURIComponent(name)));
@@ -183,7 +192,9 @@ function createMachineLock(dataFolder: string): MachineLock {
         isOurs = false;
         onLost(error);
       });
-      await writeFile(file, JSON.stringify({ runId, process: ownProcessIdentity() } satisfies Holder), { mode: 0o600 });
+      await writeFile(file, JSON.stringify({ ...run, process: ownProcessIdentity() } satisfies Holder), {
+        mode: 0o600,
+      });
       return async () => {
         if (isOurs) await rm(file, { force: true }); // otherwise the file may name the new holder
         await release().catch(discardAs('clean-up')); // already lost: there is nothing to give back
@@ -195,13 +206,13 @@ function createMachineLock(dataFolder: string): MachineLock {
     }
   }
 
-  return async (names, runId, onLost) => {
+  return async (names, run, onLost) => {
     const unlocks: Unlock[] = [];
     const unlockAll = async (): Promise<void> => {
       for (const unlock of unlocks.splice(0).reverse()) await unlock();
     };
     try {
-      for (const name of [...names].sort()) unlocks.push(await lockOne(name, runId, onLost));
+      for (const name of [...names].sort()) unlocks.push(await lockOne(name, run, onLost));
     } catch (error) {
       await unlockAll();
       throw error;
@@ -223,7 +234,7 @@ async function lockFile(file: string, name: string, onLost: (error: AppError) =>
     });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ELOCKED') throw error;
-    throw heldBy(holder?.runId ?? 'another console');
+    throw heldBy(holder ?? { runId: 'another console' });
   }
 }
 
@@ -236,6 +247,14 @@ async function readHolder(file: string): Promise<Holder | null> {
   }
 }
 
-function heldBy(runId: string): AppError {
-  return appError('conflict', 'runbook.run-at-work-now', { runId }, { details: { runId } });
+function heldBy({ runId, isRoutine }: HoldingRun): AppError {
+  return appError(
+    'conflict',
+    'runbook.run-at-work-now',
+    { runId },
+    { details: { runId, ...(isRoutine && { isRoutine }) } },
+  );
 }
+
+export const isHeldByRoutineRun = (error: unknown): boolean =>
+  error instanceof AppError && error.details?.['isRoutine'] === true;
