@@ -62,8 +62,10 @@ function ownHandlers({
     'runs.note': ({ runId, stepId, text }) => nothing(runbooks.note(runId, { stepId, text })),
     'runs.handOver': ({ runId, to, note }) => nothing(runbooks.handOver(runId, { to, note })),
     'runs.ways': ({ runId }) => runbooks.ways(runId),
-    'runs.resume': ({ runId, hash, reason, takeOver }) => nothing(runbooks.resume(runId, { hash, reason, takeOver })),
-    'runs.undo': ({ runId, hash, reason, takeOver }) => nothing(runbooks.undo(runId, { hash, reason, takeOver })),
+    'runs.resume': ({ runId, hash, reason, takeOver }, { signal }) =>
+      nothing(runbooks.resume(runId, { hash, reason, takeOver, signal })),
+    'runs.undo': ({ runId, hash, reason, takeOver }, { signal }) =>
+      nothing(runbooks.undo(runId, { hash, reason, takeOver, signal })),
     'runs.stop': ({ runId, hash, reason }) => nothing(runbooks.stop(runId, { hash, reason })),
     'leases.list': async ({ profileId }) =>
       (await import('../../runbooks/lease/holders.ts')).readLeaseHolders(fleet.session(profileId)),

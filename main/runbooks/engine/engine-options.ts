@@ -78,5 +78,5 @@ export interface StartRunRequest {
   /** Marsad starts this run by itself. Nobody can foresee it, so other runs wait for it before they are refused. */
   readonly isRoutine?: boolean;
   /** Ends that wait. A run that has begun goes on. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { takeWay } from '../../../test/fixtures/take-way.ts';
 import { engineBench, fileRunbook, killAt, startRun } from '../../../test/fixtures/bench/file-runbook.ts';
 import { sentence } from '../../../test/fixtures/sentence.ts';
+import { createRunbookLibrary } from './runbook.ts';
 
 const journalOf = (folder: string, runId: string): string => join(folder, 'runs', runId, 'journal.jsonl');
 
@@ -52,6 +53,26 @@ test('an interrupted run can be undone instead of resumed, which ends it', () =>
     await assert.rejects(next.resume(runId, { hash: '', reason: '' }), { code: 'conflict' });
     assert.equal((await open()).runs.get().state.runs[runId]?.status, 'cancelled');
   }));
+
+for (const way of ['resume', 'undo'] as const) {
+  test(`to ${way} an interrupted run waits for a routine backup`, () =>
+    engineBench(async ({ folder, server, open }) => {
+      const restore = fileRunbook(server, 'destroy');
+      const backup = { ...fileRunbook(`${server}-copy`, 'read'), id: 'file.copy', copiesContent: true };
+      const library = createRunbookLibrary(() => [restore, backup]);
+      const first = await open(restore);
+      const runId = await startRun(first);
+      await first.settled(runId);
+      await killAt(folder, runId, 5);
+      const next = await open(restore, { library });
+      await writeFile(`${server}-copy.hold`, '');
+      const { hash: planHash } = await next.plan('lab', backup.id, { value: 'x' });
+      await startRun(next, 'x', { runbookId: backup.id, planHash, isRoutine: true });
+      const ending = setTimeout(() => void rm(`${server}-copy.hold`), 600);
+      await takeWay(next, runId, way).finally(() => clearTimeout(ending));
+      assert.equal((await next.settled(runId)).run.status, way === 'resume' ? 'done' : 'cancelled');
+    }));
+}
 
 test('a new plan warns of an interrupted run on the same servers until that run is resolved', () =>
   engineBench(async ({ folder, engine, open }) => {

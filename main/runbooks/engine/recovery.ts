@@ -25,7 +25,7 @@ import { NEVER_ABORTED_SIGNAL } from './step-context.ts';
 import type { TargetLockRequest } from './target-locks.ts';
 
 /** Confirms one of the ways out. */
-export interface RunRecoveryRequest extends Pick<StartRunRequest, 'takeOver'> {
+export interface RunRecoveryRequest extends Pick<StartRunRequest, 'takeOver' | 'signal'> {
   readonly hash: string;
   readonly reason: string;
 }
@@ -71,7 +71,7 @@ export async function resumeOrUndo(
   let cleaned: readonly string[] = [];
   const begin = (takeOver: TargetLockRequest['takeOver']): Promise<void> =>
     runner.begin({
-      target: { runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun: true },
+      target: { runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun: true, signal: choice.signal },
       async prepare({ context }) {
         reload(parts, view);
         if (!undo) await requireRunbookAvailable(context, runbook);

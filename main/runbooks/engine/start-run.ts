@@ -16,16 +16,12 @@ import { initialRunRecord, replayJournal } from './records/run-record.ts';
 import type { Runbook, RunbookContext } from './runbook.ts';
 import type { RunbookRunner } from './runner.ts';
 import { NEVER_ABORTED_SIGNAL } from './step-context.ts';
-import { isHeldByRoutineRun, type TargetLocks } from './target-locks.ts';
+import type { TargetLocks } from './target-locks.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { parametersForAudit, statesOfPlan } from './audit/rows.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
 import { changesOtherProduction } from '../../../shared/model/runs/connections.ts';
-import { retry } from '../../../shared/errors/retry.ts';
-
-/** A large backup takes longer than anybody waits. The refusal then names it, so that the operator can cancel it. */
-const WAIT_FOR_ROUTINE_RUN = { withinMs: 30_000, pauseMs: 250 };
 
 /** The parts of the engine that work together when a run starts, ends or resumes. */
 export interface RunbookEngineParts {
@@ -56,15 +52,12 @@ export async function startRun(parts: RunbookEngineParts, request: StartRunReque
   // lock.
   const { data } =
     known?.plan.runbookId === runbook.id ? known : await planner.plan(runbook, context, { parameters, from });
-  const begin = () =>
-    runner.begin({
-      target: { runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun: false, isRoutine },
-      prepare: async (opened) => [await confirmPlan(parts, request, runbook, opened.context, runId)],
-      show: (entries) => list.add(replayJournal(entries)),
-      work: dryRun ? executeDryRun : runSteps,
-    });
-  const mayRepeat = (error: unknown): boolean => !isRoutine && isHeldByRoutineRun(error);
-  await retry(begin, { ...WAIT_FOR_ROUTINE_RUN, clock: options.clock, signal, mayRepeat });
+  await runner.begin({
+    target: { runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun: false, isRoutine, signal },
+    prepare: async (opened) => [await confirmPlan(parts, request, runbook, opened.context, runId)],
+    show: (entries) => list.add(replayJournal(entries)),
+    work: dryRun ? executeDryRun : runSteps,
+  });
   return runId;
 }
 

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import lockfile from 'proper-lockfile';
 import { AppError } from '../../../shared/errors.ts';
 import { discardAs, discard } from '../../../shared/errors/discard.ts';
+import { retry } from '../../../shared/errors/retry.ts';
 import type { LeaseHolder, LeaseName, LeasedRun, OpenLeasedRun } from '../lease/lease.ts';
 import { readRegularFile } from '../../kit/files/plain-file.ts';
 import { mayProcessBeAlive, ownProcessIdentity, type ProcessIdentity } from '../../kit/process/process-identity.ts';
@@ -19,6 +20,9 @@ import { loadRun } from './records/load-run.ts';
 import { isRunFinished } from '../../../shared/model/run.ts';
 import { needsOf } from '../../steps/needs.ts';
 
+/** A large backup takes longer than anybody waits. The refusal then names it, so that the operator can cancel it. */
+const WAIT_FOR_ROUTINE_RUN = { withinMs: 30_000, pauseMs: 250 };
+
 type Unlock = () => Promise<void>;
 
 export interface TargetLocks {
@@ -28,7 +32,7 @@ export interface TargetLocks {
   lockRun(runId: string): Promise<Unlock>;
 }
 
-export interface TargetLockRequest {
+export interface TargetLockRequest extends Pick<StartRunRequest, 'isRoutine' | 'signal'> {
   readonly runId: string;
   readonly runbook: Runbook;
   readonly profileId: string;
@@ -39,7 +43,6 @@ export interface TargetLockRequest {
   readonly takeOver: NonNullable<StartRunRequest['takeOver']> | null;
   /** True when an existing run goes on. Then the run itself is locked as well. */
   readonly isKnownRun: boolean;
-  readonly isRoutine?: boolean;
 }
 
 interface TargetHold {
@@ -54,7 +57,18 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
   const { dataFolder, contextOf, openRun = withoutLeases(contextOf) } = options;
   const lock = createMachineLock(dataFolder);
   return {
-    async hold({ runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun, isRoutine = false }) {
+    async hold({
+      runId,
+      runbook,
+      profileId,
+      data,
+      operator,
+      dryRun,
+      takeOver,
+      isKnownRun,
+      isRoutine = false,
+      signal: caller,
+    }) {
       const controller = new AbortController();
       const onLost = (error: AppError): void => controller.abort(error);
       // Few commands start a run, so the others do not load these.
@@ -66,11 +80,13 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
       const targets = names.map(({ area, scope }) => `${profileId}.${area}.${scope}`);
       const needs = needsOf(runbook, data);
       const own = dryRun ? [] : (needs.locks ?? []);
-      const unlock = await lock(
-        [...targets, ...own, ...(isKnownRun ? [`run.${runId}`] : [])],
-        { runId, isRoutine },
-        onLost,
-      );
+      const locked = [...targets, ...own, ...(isKnownRun ? [`run.${runId}`] : [])];
+      const unlock = await retry(() => lock(locked, { runId, isRoutine }, onLost), {
+        ...WAIT_FOR_ROUTINE_RUN,
+        clock: options.clock,
+        signal: caller,
+        mayRepeat: (error) => !isRoutine && error instanceof AppError && error.details?.['isRoutine'] === true,
+      });
       const others: LeasedRun[] = [];
       const closeOthers = () => Promise.all(others.map((other) => other.close()));
       try {
@@ -255,6 +271,3 @@ function heldBy({ runId, isRoutine }: HoldingRun): AppError {
     { details: { runId, ...(isRoutine && { isRoutine }) } },
   );
 }
-
-export const isHeldByRoutineRun = (error: unknown): boolean =>
-  error instanceof AppError && error.details?.['isRoutine'] === true;
