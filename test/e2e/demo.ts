@@ -126,7 +126,7 @@ export const test = base.extend<{ readonly open: OpenPage; readonly steadyLab: v
     // The runner keeps no files, and an element that is missing does not say what stood in its place.
     const pages = errors.length > 0 ? contexts.flatMap((context) => context.pages()) : [];
     const shown = await Promise.all(
-      pages.map((page) => page.locator('main, [role=dialog]').last().innerText({ timeout: 10_000 }).catch(String)),
+      pages.map((page) => page.locator('body, [role=dialog]').last().innerText({ timeout: 10_000 }).catch(String)),
     );
     for (const context of contexts) await context.close();
     expect.soft(troubles, 'errors in the page').toEqual([]);
