@@ -1,14 +1,9 @@
 // Results told for real: a mail server with TLS, a web server, and what is said when either fails.
 
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
+import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { SMTPServer } from 'smtp-server';
 import { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { DEFAULT_NOTIFICATIONS, type NotificationSettings } from '../../../shared/model/alerting/notification.ts';
@@ -37,66 +32,14 @@ import { startConsole } from '../../fixtures/console.ts';
 import { manualClock } from '../../fixtures/manual-clock.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { sentence } from '../../fixtures/sentence.ts';
-
-const PASSWORD = 'canary-mail-password';
-const folder = await mkdtemp(join(tmpdir(), 'marsad-notify-'));
-const lifetime = new Lifetime('notify');
-after(async () => {
-  await lifetime.dispose();
-  await rm(folder, { recursive: true, force: true });
-});
-
-const [keyFile, certFile] = [join(folder, 'key.pem'), join(folder, 'cert.pem')];
-execFileSync(
-  'openssl',
-  [
-    ...['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '2', '-subj', '/CN=localhost'],
-    ...['-addext', 'subjectAltName=DNS:localhost', '-keyout', keyFile, '-out', certFile],
-  ],
-  { stdio: 'ignore' },
-);
-
-interface MailServer {
-  readonly port: number;
-  readonly mails: string[];
-  /** The envelope of each mail. */
-  readonly recipients: string[][];
-}
-
-async function mailServer(secure: boolean): Promise<MailServer> {
-  const mails: string[] = [];
-  const recipients: string[][] = [];
-  const known = new Set<string>();
-  const refusal = (responseCode: number): Error => Object.assign(new Error('refused'), { responseCode });
-  const server = new SMTPServer({
-    secure,
-    key: await readFile(keyFile),
-    cert: await readFile(certFile),
-    onAuth: ({ username, password }, _session, done) =>
-      password === PASSWORD && username === 'marsad'
-        ? done(null, { user: username })
-        : done(new Error(`the password ${password ?? ''} is wrong`)),
-    onRcptTo({ address }, _session, done) {
-      const isGreylisted = address.startsWith('grey') && !known.has(address);
-      known.add(address);
-      if (address.startsWith('nobody')) return done(refusal(550));
-      done(address.startsWith('full') || isGreylisted ? refusal(452) : undefined);
-    },
-    onData(stream, { envelope }, done) {
-      let mail = '';
-      stream.on('data', (chunk: Buffer) => (mail += chunk.toString()));
-      stream.on('end', () => {
-        mails.push(mail);
-        recipients.push(envelope.rcptTo.map(({ address }) => address));
-        done();
-      });
-    },
-  });
-  server.on('error', () => undefined); // handshakes that a test breaks on purpose
-  await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve));
-  lifetime.add(() => new Promise<void>((resolve) => server.close(() => resolve())));
-  return { port: (server.server.address() as AddressInfo).port, mails, recipients };
-}
+import {
+  PASSWORD,
+  folder,
+  lifetime,
+  certFile,
+  mailServer,
+  webServer,
+} from '../../fixtures/network/notify-receivers.ts';
 
 const outcome: ScheduleOutcome = {
   id: 'nightly@1',
@@ -205,26 +148,6 @@ test('a mail counts as sent only when every recipient has it, and nobody gets it
     }),
   );
 });
-
-interface WebServer {
-  readonly url: string;
-  readonly requests: { readonly headers: IncomingMessage['headers']; readonly body: string }[];
-}
-
-async function webServer(answer: (count: number, response: ServerResponse) => void): Promise<WebServer> {
-  const requests: WebServer['requests'] = [];
-  const server = createServer((request, response) => {
-    let body = '';
-    request.on('data', (chunk: Buffer) => (body += chunk.toString()));
-    request.on('end', () => {
-      requests.push({ headers: request.headers, body });
-      answer(requests.length, response);
-    });
-  });
-  await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve));
-  lifetime.add(() => new Promise<void>((resolve) => server.close(() => resolve())));
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook`, requests };
-}
 
 const webhook = (url: string) => ({ url, secretHeader: 'X-Token' });
 const never = new AbortController().signal;
