@@ -33,7 +33,7 @@ import { MemoryAdmission, memoryNeedOf, NO_MEMORY, type TargetMemory } from './m
 import { refusalOf, refusedKeyError, type KeyRefusal, type OnWritten } from './refused-keys.ts';
 import { ALWAYS_ACCEPTED_BYTES, settingsToRaise, type SizeLimits, type TargetRdbFormat } from './write-limits.ts';
 import type { SavedKey } from '../../undo.ts';
-import type { SavingWrites } from './saving-writes.ts';
+import type { SavingWrites, SendWrite } from './saving-writes.ts';
 
 export interface WriteTarget extends TargetMemory {
   readonly redis: RedisAccess;
@@ -65,10 +65,10 @@ export class KeyWrites {
   readonly reader: KeyReader;
   readonly #target: WriteTarget;
   readonly #batches: KeyCommandBatcher;
-  readonly #handlers = new WeakMap<OnWritten, KeyReplyHandler>();
   readonly #memory: MemoryAdmission;
   readonly #saving: SavingWrites | null;
   readonly #doubtful: ReadonlySet<number> | null;
+  #last: { readonly onResult: OnWritten; readonly handler: KeyReplyHandler } | undefined;
 
   /** `doubtful` has the slots whose writes an earlier round may have lost. Null means all keys. */
   constructor(
@@ -106,10 +106,16 @@ export class KeyWrites {
     const value = this.forServer(given);
     if ('why' in value) return void onResult(value, () => place.key, false);
     if (this.#saving === null) return this.#restore(place, value, onResult);
-    const [own, after] = [{ ...place, key: Buffer.from(place.key) }, savedKeyOf(place, value)];
-    const copy = decodeDumpPayload(after.dump);
-    return this.#saving.add({ ...own, after, onResult, send: (...how) => this.#restore(own, copy, ...how) });
+    const { key, database, replaces } = place;
+    const [after, send] = [savedKeyOf(place, value), this.#restoreSaved];
+    return this.#saving.add({ key: Buffer.from(key), database, replaces, after, onResult, send });
   }
+
+  /** All writes share it, because thousands wait for their page, and the garbage collector copies whatever each of them holds. */
+  readonly #restoreSaved: SendWrite = ({ key, database, replaces, after }, onResult, looks) => {
+    const { expiresAtMs, dump } = after!;
+    return this.#restore({ key, database, expiresAtMs, replaces }, decodeDumpPayload(dump), onResult, looks);
+  };
 
   #restore(
     place: KeyToWrite,
@@ -173,19 +179,12 @@ export class KeyWrites {
   remove(place: KeyPlace, onResult: OnWritten): Promise<void> | undefined {
     if (!this.mayBeLost(place.key)) return undefined;
     if (this.#saving === null) return this.#remove(place, onResult);
-    const own = { key: Buffer.from(place.key), database: place.database };
-    return this.#saving.add({
-      ...own,
-      replaces: true,
-      after: null,
-      onResult,
-      send: (...how) => this.#remove(own, ...how),
-    });
+    const [key, { database }] = [Buffer.from(place.key), place];
+    return this.#saving.add({ key, database, replaces: true, after: null, onResult, send: this.#remove });
   }
 
-  #remove(place: KeyPlace, onResult: OnWritten, looks: readonly KeyCommand[] = []): Promise<void> | undefined {
-    return this.#add(looks, removeKeyCommand(place, this.#handlerOf(onResult)));
-  }
+  readonly #remove = (place: KeyPlace, onResult: OnWritten, looks: readonly KeyCommand[] = []) =>
+    this.#add(looks, removeKeyCommand(place, this.#handlerOf(onResult)));
 
   #add(looks: readonly KeyCommand[], command: KeyCommand): Promise<void> | undefined {
     for (const look of looks) void this.#batches.add(look);
@@ -301,11 +300,10 @@ export class KeyWrites {
     return 'why' in value ? value : { ...given, ...value, bytes: value.value.length, parts: partsOf(value.value) };
   }
 
-  /** Most callers pass one function for all of their keys, so it is wrapped once. */
+  /** Most callers pass one function for all of their keys, so it is wrapped once. With an undo log each key has its own, which a map would slow down. */
   #handlerOf(onResult: OnWritten): KeyReplyHandler {
-    let handler = this.#handlers.get(onResult);
-    if (handler) return handler;
-    handler = (reply: FlatRespReply, key, again) => {
+    if (this.#last?.onResult === onResult) return this.#last.handler;
+    const handler: KeyReplyHandler = (reply, key, again) => {
       if (!(reply instanceof RespErrorReply)) return onResult(typeof reply === 'number' ? reply : 1, key, again);
       if (reply.word === 'BUSYKEY') return onResult('exists', key, again);
       // An old primary answers NOREPLICAS during a failover, which a caller that sends once waits for by itself.
@@ -313,7 +311,7 @@ export class KeyWrites {
       if (STOPPING.test(reply.word) && !mayWait) throw refusedKeyError(refusalOf(reply), key());
       onResult(refusalOf(reply), key, again);
     };
-    this.#handlers.set(onResult, handler);
+    this.#last = { onResult, handler };
     return handler;
   }
 }

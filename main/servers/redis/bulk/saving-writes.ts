@@ -20,7 +20,11 @@ export interface WriteToSave extends Omit<KeyToWrite, 'expiresAtMs'> {
 }
 
 /** `looks` read the key, and belong directly before the write. */
-type Send = (onResult: OnWritten, looks: readonly KeyCommand[]) => Promise<void> | undefined;
+export type SendWrite = (
+  write: WriteToSave,
+  onResult: OnWritten,
+  looks: readonly KeyCommand[],
+) => Promise<void> | undefined;
 
 /** A write whose page is durable. Its result must go to `onResult`. */
 interface SavedWrite<Write> {
@@ -40,7 +44,7 @@ export class SavingWrites {
   readonly #save: SaveEdits<KeyEdit>;
   readonly #reader: KeyReader;
   readonly #clock: Clock;
-  #held: (WriteToSave & { readonly send: Send })[] = [];
+  #held: (WriteToSave & { readonly send: SendWrite })[] = [];
   #heldBytes = 0;
   /** Each waits for the one before it. */
   readonly #sending: Promise<void>[] = [];
@@ -56,7 +60,7 @@ export class SavingWrites {
   }
 
   /** Nothing in `write` may be borrowed. */
-  add(write: WriteToSave & { readonly send: Send }): Promise<void> | undefined {
+  add(write: WriteToSave & { readonly send: SendWrite }): Promise<void> | undefined {
     this.#heldBytes += write.after?.dump.length ?? 0;
     if (this.#held.push(write) < limits.undoPageEdits && this.#heldBytes < limits.undoPageBytes) return undefined;
     this.#sendHeld();
@@ -121,7 +125,7 @@ export class SavingWrites {
       for await (const page of this.#saving(writes)) {
         await earlier;
         for (const { write, onResult, looks } of page) {
-          const waiting = write.send(onResult, looks);
+          const waiting = write.send(write, onResult, looks);
           if (waiting) await waiting;
         }
       }
