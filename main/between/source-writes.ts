@@ -4,7 +4,7 @@
 import type { ComparedSystem, Comparison } from '../../shared/contract/compare.ts';
 import { evidenceOf } from '../kit/evidence.ts';
 import { parseNamespace } from '../servers/mongo/collections/names.ts';
-import { DOCUMENT_WRITES, MOST_CHANGES, readChangesSince } from '../servers/mongo/collections/recent-changes.ts';
+import { countWritesSince, MOST_CHANGES } from '../servers/mongo/collections/recent-changes.ts';
 import { numericInfoField, parseInfo } from '../servers/redis/reading/parse-info.ts';
 import { primariesOf } from '../servers/redis/reading/read-with-retry.ts';
 import { onMongoOf, type Side } from './side.ts';
@@ -59,7 +59,6 @@ async function redisWritesSince(source: Side, before: Exclude<SourcePosition, st
 
 async function mongoWritesSince(source: Side, before: string, namespace: string): Promise<number> {
   const { database, name } = parseNamespace(namespace);
-  const stages = [{ $match: { operationType: { $in: DOCUMENT_WRITES }, 'ns.coll': name } }, { $project: { _id: 1 } }];
-  const writes = await onMongoOf(source, () => readChangesSince(source.mongo!.client(), database, before, stages));
-  return writes?.length === MOST_CHANGES ? Infinity : (writes?.length ?? 0);
+  const writes = await onMongoOf(source, () => countWritesSince(source.mongo!.client(), database, before, [name]));
+  return writes === MOST_CHANGES ? Infinity : (writes ?? 0);
 }

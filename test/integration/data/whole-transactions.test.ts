@@ -4,6 +4,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MongoClient } from 'mongodb';
 import { assertDone, readingOf, startBench } from '../../fixtures/bench/start-bench.ts';
+import {
+  countWritesSince,
+  MOST_CHANGES,
+  readOperationTime,
+} from '../../../main/servers/mongo/collections/recent-changes.ts';
 import { keepingTransactionsWhole } from '../../../main/steps/whole-transactions.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -106,4 +111,26 @@ test('a transaction that came between two renames is reported', async () => {
     return { wereClientsHeld: false };
   });
   assert.partialDeepStrictEqual(missing, [{ values: { split: 1 } }]);
+});
+
+test('each write to the chosen collections counts once, also in a transaction or a batch, up to the limit @full', async () => {
+  const shop = client.db('shop');
+  const [orders, carts, log] = ['orders', 'carts', 'log'].map((name) => shop.collection(name));
+  const since = await readOperationTime(client);
+  await orders.insertMany([{ n: 1 }, { n: 2 }, { n: 3 }]);
+  await orders.createIndex({ n: 1 });
+  await log.insertMany([{}, {}]);
+  await carts.insertOne({});
+  await client.withSession((session) =>
+    session.withTransaction(async () => {
+      await orders.updateMany({ n: { $lt: 3 } }, { $set: { paid: true } }, { session });
+      await log.insertOne({}, { session });
+      await carts.deleteOne({}, { session });
+    }),
+  );
+  assert.equal(await countWritesSince(client, 'shop', since, ['orders', 'carts']), 7);
+  assert.equal(await countWritesSince(client, 'shop', since, ['$none']), 0);
+  await log.insertMany(Array.from({ length: MOST_CHANGES }, () => ({})));
+  assert.equal(await countWritesSince(client, 'shop', since, ['log']), MOST_CHANGES);
+  await shop.dropDatabase();
 });

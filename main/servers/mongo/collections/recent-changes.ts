@@ -14,20 +14,56 @@ const READ_MS = 3000;
 /**
  * Returns at most `MOST_CHANGES` events after that cluster time, with `operationType`, `ns`, `to`, `lsid` and `txnNumber`. Returns null if the server
  * does not tell: the user lacks the privilege, the oplog begins later, or reading it takes too long.
- *
- * A change stream needs only the role `read`. It is the second choice, because the server counts it, and plans take that count for applications'.
  */
-export async function readChangesSince(
+export function readChangesSince(
   client: MongoClient,
   database: string,
   after: ClusterTime,
   stages: readonly Document[],
 ): Promise<readonly Document[] | null> {
+  const ofOplog = [...asChangeEvents(database), ...stages, { $limit: MOST_CHANGES }];
+  return readSince(client, database, after, { ofOplog, ofChangeStream: stages });
+}
+
+/** Counts the inserts, updates and deletes in these collections, up to `MOST_CHANGES`. Null as for `readChangesSince`. */
+export async function countWritesSince(
+  client: MongoClient,
+  database: string,
+  after: ClusterTime,
+  collections: readonly string[],
+): Promise<number | null> {
+  const [namespaces, kinds] = [collections.map((name) => `${database}.${name}`), ['i', 'u', 'd']];
+  const isChosen = { $and: [{ $in: ['$$this.ns', { $literal: namespaces }] }, { $in: ['$$this.op', kinds] }] };
+  const inBatch = { $map: { input: { $filter: { input: '$o.applyOps', cond: isChosen } }, in: 1 } };
+  const isWrite = { ns: { $in: namespaces }, op: { $in: kinds } };
+  // The server counts an entry far faster than it makes an event of it. A transaction or a batch of inserts is one entry.
+  const ofOplog = [
+    { $match: { $or: [isWrite, { op: 'c', 'o.applyOps': { $elemMatch: isWrite } }] } },
+    { $project: { each: { $cond: [{ $eq: ['$op', 'c'] }, inBatch, 1] } } },
+    { $unwind: '$each' },
+    { $limit: MOST_CHANGES },
+    { $count: 'writes' },
+  ];
+  const ofChangeStream = [
+    { $match: { operationType: { $in: DOCUMENT_WRITES }, 'ns.coll': { $in: collections } } },
+    { $project: { _id: 1 } },
+  ];
+  const rows = await readSince(client, database, after, { ofOplog, ofChangeStream });
+  return rows && Number(rows[0]?.['writes'] ?? rows.length);
+}
+
+/** A change stream needs only the role `read`. It is the second choice, because the server counts it, and plans take that count for applications'. */
+async function readSince(
+  client: MongoClient,
+  database: string,
+  after: ClusterTime,
+  { ofOplog, ofChangeStream }: Readonly<Record<'ofOplog' | 'ofChangeStream', readonly Document[]>>,
+): Promise<readonly Document[] | null> {
   const [t = 0, i = 0] = after.split('.').map(Number);
   const start = new Timestamp({ t, i: i + 1 });
   try {
-    return await readFromOplog(client, database, start, stages).catch((error: unknown) =>
-      isRefused(error) ? readFromChangeStream(client, database, start, stages) : Promise.reject(error),
+    return await readFromOplog(client, start, ofOplog).catch((error: unknown) =>
+      isRefused(error) ? readFromChangeStream(client, database, start, ofChangeStream) : Promise.reject(error),
     );
   } catch (error) {
     if (error instanceof MongoServerError) return null;
@@ -35,11 +71,17 @@ export async function readChangesSince(
   }
 }
 
-async function readFromOplog(client: MongoClient, database: string, start: Timestamp, stages: readonly Document[]) {
+async function readFromOplog(client: MongoClient, start: Timestamp, stages: readonly Document[]) {
   const oplog = client.db('local').collection('oplog.rs');
   const first = await oplog.findOne({}, { sort: { $natural: 1 }, projection: { ts: 1, 'o.msg': 1 } });
   // A new replica set has had no write before its first entry.
   if (first === null || (first['ts'].greaterThan(start) && first['o']?.msg !== 'initiating set')) return null;
+  const pipeline = [{ $match: { ts: { $gte: start } } }, ...stages];
+  return oplog.aggregate(pipeline, { batchSize: MOST_CHANGES + 1, maxTimeMS: READ_MS }).toArray();
+}
+
+/** The stages that give the oplog's entries of one database the form of change events. */
+function asChangeEvents(database: string): readonly Document[] {
   const inDatabase = { $regex: `^${escapeRegExp(database)}\\.` };
   const namespaceOf = (name: string): Document => ({
     db: { $literal: database },
@@ -50,8 +92,8 @@ async function readFromOplog(client: MongoClient, database: string, start: Times
   const isRename = { $and: [{ $eq: ['$entry.op', 'c'] }, renamed] };
   // A batch of inserts is an `applyOps` too, which `multiOpType` tells from a transaction.
   const isTransaction = { $and: [{ $eq: ['$op', 'c'] }, { $not: ['$multiOpType'] }] };
-  const pipeline = [
-    { $match: { ts: { $gte: start }, $or: [{ ns: inDatabase }, { 'o.applyOps.ns': inDatabase }] } },
+  return [
+    { $match: { $or: [{ ns: inDatabase }, { 'o.applyOps.ns': inDatabase }] } },
     {
       $project: {
         lsid: 1,
@@ -72,10 +114,7 @@ async function readFromOplog(client: MongoClient, database: string, start: Times
         to: { $cond: [isRename, namespaceOf('$entry.o.to'), '$$REMOVE'] },
       },
     },
-    ...stages,
-    { $limit: MOST_CHANGES },
   ];
-  return oplog.aggregate(pipeline, { batchSize: MOST_CHANGES + 1, maxTimeMS: READ_MS }).toArray();
 }
 
 /** The driver's cursor would go on to wait for new events. */

@@ -7,11 +7,7 @@ import { textsOf, type Text } from '../../../../../shared/text.ts';
 import { isByClients } from '../../../../../shared/timeline/marks.ts';
 import { runbookCommand } from '../../../../../shared/writers/marsad-command.ts';
 import { namespaceOf, parseNamespace } from '../../../../servers/mongo/collections/names.ts';
-import {
-  DOCUMENT_WRITES,
-  MOST_CHANGES,
-  readChangesSince,
-} from '../../../../servers/mongo/collections/recent-changes.ts';
+import { countWritesSince, MOST_CHANGES } from '../../../../servers/mongo/collections/recent-changes.ts';
 import { mapSideBySide } from '../../../../servers/mongo/wire/distance.ts';
 import { liveWarning, generalWarning } from '../../../../steps/make-steps.ts';
 import { withPrimaryClient } from '../../../../steps/mongo-primary.ts';
@@ -43,15 +39,13 @@ export async function forecastLaterWrites(context: JobContext, data: RestorePlan
   const places = chosen.map((each) => restoreTargetNamespace(mongo, each));
   const moment = mongo.replay?.upTo ?? manifest.mongo!.clusterTime ?? `${Math.floor(manifest.startedMs / 1000)}.0`;
   const counts = await withPrimaryClient((_context, client) =>
-    mapSideBySide(
-      client,
-      [...Map.groupBy(places, ({ database }) => database)],
-      DATABASES_AT_ONCE,
-      async ([database, some]) => {
-        const $match = { operationType: { $in: DOCUMENT_WRITES }, 'ns.coll': { $in: some.map(({ name }) => name) } };
-        const stages = [{ $match }, { $project: { _id: 1 } }];
-        return (await readChangesSince(client, database, moment, stages))?.length ?? null;
-      },
+    mapSideBySide(client, [...Map.groupBy(places, ({ database }) => database)], DATABASES_AT_ONCE, ([database, some]) =>
+      countWritesSince(
+        client,
+        database,
+        moment,
+        some.map(({ name }) => name),
+      ),
     ),
   )(context);
   const known = counts.filter((count) => count !== null);
