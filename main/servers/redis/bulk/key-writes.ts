@@ -18,7 +18,7 @@ import {
   restoreCommandParts,
 } from '../rdb/restore-payload.ts';
 import type { RedisAccess, RedisBufferReply, RedisCommand } from '../redis-access.ts';
-import { RespErrorReply, type FlatRespReply } from '../wire/resp.ts';
+import { RespErrorReply } from '../wire/resp.ts';
 import {
   removeKeyCommand,
   restoreKeyCommand,
