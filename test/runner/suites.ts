@@ -35,7 +35,7 @@ export function testFilesOf(suite: Suite): string[] {
  */
 const JOB_PATTERNS = {
   recovery: /^main\/backup\/|^test\/integration\/(?:backup|restore|revert|continuous)\/|\/proofs-recovery-/,
-  core: /\/(?:cli|cli-runs|redis-slots|stray-keys|behaviours|ssh-tunnel|recorder|readme|first-hour|redis-insight|alerts|harm-check|lease|runbook-files|incident|edge|lag-suspects|loading|install|roadmap|scorecard|redis-ask|class-lab|key-guards|proofs-core|masked-refresh|masked-refresh-edges|refresh-source|unmasked|slot-failovers|failover-killed|there-and-back|large-data)\.full\.|^test\/integration\/undo\//,
+  core: /\/(?:cli|cli-runs|redis-slots|stray-keys|behaviours|ssh-tunnel|recorder|readme|first-hour|redis-insight|alerts|harm-check|lease|runbook-files|incident|lag-suspects|loading|install|scorecard|redis-ask|key-guards|proofs-core|masked-refresh|masked-refresh-edges|refresh-source|unmasked|slot-failovers|failover-killed|there-and-back|large-data|take-over|shared-backups|fleet-profiles|key-files|inventory|permissions|serve-metrics)\.full\.|^test\/integration\/(?:undo\/|team\/history\.)/,
   proofs: /\/proofs-/,
   stories: /\.spec\.ts$/,
   systems: /^/,
@@ -52,7 +52,7 @@ const LONGEST = [
   /\/(?:redis-nodes|mongo-(?:members|reindex|insight)|rehearsal|examples|shop-and-faults|apps|road|package)\.full/,
   /\/(?:offers-redis|revert-(?:redis-merge|flush|marks))\.full/,
   /\/(?:cli|redis-until|redis-acl|redis-rename-keys|backup-drill|backup-cut-over|before-the-day)\.full/,
-  /\/(?:redis-sentinel|schedules|mongo-failover|redis-failover|sign-in)\.test/,
+  /\/(?:redis-sentinel|schedules|sign-in)\.full|\/(?:mongo|redis)-failover\.test/,
 ];
 
 export const isIntegration = (file: string): boolean => file.startsWith('test/integration/');

@@ -8,7 +8,7 @@ const CUT_ELSEWHERE: ReadonlySet<string> = new Set([
   ...['redis.create-cluster', 'redis.add-node', 'redis.remove-node', 'redis.give-up-shard'], // test/integration/redis/redis-nodes.full.test.ts
   ...['redis.follow', 'redis.restart-nodes', 'redis.configure'], // the same
   ...['redis.acl-user', 'redis.node-password'], // test/integration/redis/redis-acl.full.test.ts
-  ...['redis.sentinel-failover', 'redis.sentinel-monitor', 'redis.sentinel-set', 'redis.sentinel-reset'], // test/integration/redis/redis-sentinel.test.ts
+  ...['redis.sentinel-failover', 'redis.sentinel-monitor', 'redis.sentinel-set', 'redis.sentinel-reset'], // test/integration/redis/redis-sentinel.full.test.ts
   ...['mongo.initiate', 'mongo.force-reconfigure', 'mongo.resize-oplog', 'mongo.set-validator'], // one command that a server does whole or not at all
   ...['mongo.restart-members', 'mongo.resync-member', 'mongo.roll-index', 'mongo.renew-certificates'], // a person does the work
   ...['apps.drain', 'apps.undrain', 'apps.deploy'], // they need nginx and the shop: test/prove/school/apps.ts

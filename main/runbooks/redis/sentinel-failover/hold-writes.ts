@@ -1,6 +1,8 @@
 // Keeps acknowledged writes while Sentinel fails over. By itself it lets the old primary take writes for ten seconds more, and throws them
 // away. So the writes wait: until every replica has everything, and until the old primary is a replica itself. Then clients are sent away, as
 // Sentinel does it, and ask for the new primary. A pause ends by itself, whatever happens to the console.
+//
+// `min-replicas-to-write` would outlast the pause. But Redis checks it first, so in every failover clients would get NOREPLICAS instead of waiting.
 
 import { discardAs } from '../../../../shared/errors/discard.ts';
 import { textsOf } from '../../../../shared/text.ts';

@@ -1,7 +1,7 @@
 // Lets the driver's pooled connections follow credentials that change. The driver takes one login for the life of a client, so each connection
 // gets the current one in its handshake, and changes its user before a command where that has become another.
 //
-// The driver's version is pinned, and `sign-in.test.ts` holds what this file relies on.
+// The driver's version is pinned, and `sign-in.full.test.ts` holds what this file relies on.
 
 import { MongoServerError, type Document } from 'mongodb';
 import { discardAs } from '../../../../shared/errors/discard.ts';

@@ -167,7 +167,7 @@ test('an option is set on all Sentinels, and on none where one is down', async (
   await waitFor(async () => !(await isBlocked()));
 });
 
-test('the next console completes each killed run, and no acknowledged write is lost @full', async () => {
+test('the next console completes each killed run, and no acknowledged write is lost', async () => {
   const other = await servers.redisNode({ password: redisPassword });
   const ledger = writer();
   await waitFor(() => ledger.acknowledged.length > 20);
@@ -202,7 +202,7 @@ test('Sentinels start and stop monitoring another primary', async () => {
   asked.disconnect();
 });
 
-test('a rolling restart with a new setting: the Sentinels replace the primary before it is its turn, and no write is lost @full', async () => {
+test('a rolling restart with a new setting: the Sentinels replace the primary before it is its turn, and no write is lost', async () => {
   const primary = primaryOf(await redis.read());
   const ledger = writer();
   await waitFor(() => ledger.acknowledged.length > 20);
@@ -212,7 +212,7 @@ test('a rolling restart with a new setting: the Sentinels replace the primary be
   assert.equal(await ledger.lost(), 0);
 });
 
-test('Sentinels forget a replica that is gone for good, although the console is killed meanwhile @full', async () => {
+test('Sentinels forget a replica that is gone for good, although the console is killed meanwhile', async () => {
   const reading = await redis.read();
   const gone = Object.values(reading.nodes).find(({ role }) => role === 'replica')!;
   await nodeAt(gone.port).kill();
@@ -239,7 +239,7 @@ for (const [version, how] of [
   ['valkey-9.1', / SENTINEL FAILOVER lab COORDINATED$/],
   ['redis-6.2', / CLIENT PAUSE 30000 WRITE$/],
 ] as const) {
-  test(`${version} fails over with the command for its version, and loses no acknowledged write @full`, async () => {
+  test(`${version} fails over with the command for its version, and loses no acknowledged write`, async () => {
     const passwords = { password: redisPassword, sentinelPassword };
     const theirs = await servers.redisSentinel({ version, ...passwords });
     const own = await startBench({
@@ -261,7 +261,7 @@ for (const [version, how] of [
   });
 }
 
-test('the harm check counts each key once while two servers are primaries @full', async () => {
+test('the harm check counts each key once while two servers are primaries', async () => {
   const own = await servers.redisSentinel({ downAfterMs: 60_000 });
   const { context } = await startBench({
     dataFolder: await servers.newFolder('data'),

@@ -46,7 +46,7 @@ async function readingOf({ engine }: Bench, check: string, parameters: Parameter
 
 const missingOf = ({ run, missing }: RunState): string => `${run.status} ${JSON.stringify(missing)}`;
 
-test('values of a module are carried as they are: restored where it is loaded, named where it is not @full', async () => {
+test('values of a module are carried as they are: restored where it is loaded, named where it is not', async () => {
   const withModule = { settings: { loadmodule: await findRedisModule() } };
   const [from, with_, without] = [await start(withModule), await start(withModule), await start()];
   for (const name of ['one', 'two'])
@@ -164,7 +164,7 @@ test('a server that gives its data to nobody is known before a backup begins', a
   assert.match(JSON.stringify(steps), /does not know PSYNC: it is renamed or disabled/);
 });
 
-test('fields that expire are named where the server has none, and all else goes into the older version @full', async () => {
+test('fields that expire are named where the server has none, and all else goes into the older version', async () => {
   const [from, older] = [await start({ version: 'redis-8.8' }), await start()];
   await from.client.hset('hash', { stays: 'a', goes: 'b' });
   await from.client.sadd('words', 'one', 'two');
@@ -181,7 +181,7 @@ test('fields that expire are named where the server has none, and all else goes 
   assert.deepEqual((await older.client.smembers('words')).sort(), ['one', 'two']);
 });
 
-test('a cluster in the middle of an upgrade is backed up and restored @full', async () => {
+test('a cluster in the middle of an upgrade is backed up and restored', async () => {
   const cluster = await servers.redisCluster({
     primaries: 2,
     replicasPerPrimary: 0,

@@ -117,7 +117,7 @@ const outcomesOf = (state: StreamStateOf<'schedules.watch'> | undefined): Schedu
   Object.values(state?.outcomes ?? {});
 
 test(
-  'two consoles and `schedule run` meet the same due times: each is run exactly once @full',
+  'two consoles and `schedule run` meet the same due times: each is run exactly once',
   { timeout: 120_000 },
   async () => {
     const ids = Array.from({ length: 6 }, (_, index) => `race-${index}`);
@@ -152,7 +152,7 @@ test(
 );
 
 test(
-  'killed with -9 in the middle: the next console says interrupted, and the schedule goes on @full',
+  'killed with -9 in the middle: the next console says interrupted, and the schedule goes on',
   { timeout: 120_000 },
   async () => {
     const everyMinute: Schedule = { ...dueNow('minutely'), cron: '* * * * *', sinceMs: Date.now() - MINUTE_MS };

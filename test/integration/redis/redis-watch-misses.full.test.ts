@@ -100,7 +100,7 @@ test('who may not listen is told so, and nothing is set', async () => {
     assert.deepEqual(await each.config('GET', 'notify-keyspace-events'), ['notify-keyspace-events', '']);
 });
 
-test('a node that goes down meanwhile is named, and what was heard is told @full', async () => {
+test('a node that goes down meanwhile is named, and what was heard is told', async () => {
   const { nodes, console } = await anotherCluster();
   const [first, last] = [nodes[0]!.connect(), nodes.at(-1)!];
   servers.lifetime.add(() => first.disconnect());

@@ -11,7 +11,7 @@ import { openShop } from './mongo-shop.ts';
 
 const { client, bench, named, all, quiet, windowOf } = await openShop();
 
-test('the history of a document lists its changes, and each can be reverted @full', async () => {
+test('the history of a document lists its changes, and each can be reverted', async () => {
   const carts = named('carts');
   await windowOf(async () => {
     await carts.insertMany([{ _id: 1, total: 1 }, { _id: 2 }]);
@@ -50,7 +50,7 @@ test('the revert in the history of a document takes back one write of a transact
   assert.deepEqual(await all('accounts'), [{ _id: 1, email: 'a', balance: 6 }]);
 });
 
-test('the history of a document follows its name through $out, renames and convertToCapped @full', async () => {
+test('the history of a document follows its name through $out, renames and convertToCapped', async () => {
   const [db, prices] = [client.db('shop'), named('prices')];
   const out = (price: number) => prices.aggregate([{ $set: { price } }, { $out: 'prices' }]).toArray();
   await prices.insertOne({ _id: 1, price: 50 });
@@ -77,7 +77,7 @@ test('the history of a document follows its name through $out, renames and conve
   await assert.rejects(historyOf('shop.cheap'), /is a view/);
 });
 
-test('a preview counts the measurements of a time series, and refuses a document of a view @full', async () => {
+test('a preview counts the measurements of a time series, and refuses a document of a view', async () => {
   const db = client.db('sensors');
   const series = await db.createCollection('heat', { timeseries: { timeField: 'at', metaField: 'room' } });
   await db.createCollection('warm', { viewOn: 'heat', pipeline: [] });
@@ -126,7 +126,7 @@ test('a deleted document is found by its `_id` as a log shows it', async () => {
   );
 });
 
-test('a search among deleted documents follows a drop, and says when it was cut short @full', async () => {
+test('a search among deleted documents follows a drop, and says when it was cut short', async () => {
   const guests = named('guests');
   await guests.insertMany([1, 2, 3, 4, 5].map((_id) => ({ _id, room: _id % 2 })));
   await guests.drop();

@@ -94,7 +94,7 @@ test('MongoDB by X.509 from a pasted address: the subject is the user, and a bac
   await assert.rejects(parseConnectionString(address.replace('//', '//u:p@')), { code: 'bad_request' });
 });
 
-test('Redis by certificate: the common name is the user, and `default` is never taken in its place @full', async () => {
+test('Redis by certificate: the common name is the user, and `default` is never taken in its place', async () => {
   const settings = { 'tls-auth-clients': 'optional', 'tls-auth-clients-user': 'CN' };
   const node = await servers.redisNode({ version: 'redis-8.8', tls, settings });
   const target = {
