@@ -1,6 +1,6 @@
 # docs/near-the-data.md explains how to install and use this chart.
 
-# Built from the Dockerfile of this repository, for example registry.example/marsad:0.5.0.
+# Built from the Dockerfile of this repository, for example registry.example/marsad:0.6.0.
 image: ''
 imagePullSecrets: []
 
