@@ -41,6 +41,10 @@ export function questions(app: App, nowMs: number): Readonly<Record<string, () =
     runs: async () =>
       each((await stateOf(app, 'runs.watch', {})).runs, (runId) => stateOf(app, 'run.watch', { runId })),
     continuous: async () => (await app.call('continuous.status', onProfile)).enabled,
+    masks: () => app.call('masks.read', { onProfile: PROFILE_ID }),
+    // Whether a move is ready depends on the servers.
+    moves: async () =>
+      (await stateOf(app, 'move.watch', {})).moves.map(({ id, active, startedMs }) => ({ id, active, startedMs })),
     workerRuns: async () => (await stateOf(app, 'workers.watch', {})).runs,
     incidents: async () =>
       each((await stateOf(app, 'incidents.watch', {})).incidents, (incidentId) =>

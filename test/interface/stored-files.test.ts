@@ -1,7 +1,7 @@
 // The folders that each release left behind, with every stored format in them. They are never written again.
 
 import assert from 'node:assert/strict';
-import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { cp, mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
@@ -15,6 +15,7 @@ import { writeBackupVerification } from '../../main/backup/stores/joined/verific
 import { createFileLog } from '../../main/kit/log.ts';
 import { createNodeHost } from '../../main/kit/node-host.ts';
 import { systemClock } from '../../main/kit/system-clock.ts';
+import packageInfo from '../../package.json' with { type: 'json' };
 import { Lifetime } from '../../shared/lifetime.ts';
 import { PROFILE_ID as profileId, questions, stateOf } from './stored-answers.ts';
 import type { App } from '../../main/terminal/app.ts';
@@ -49,23 +50,27 @@ async function copyOf(release: string, context: TestContext) {
 }
 
 /** Where `now` lacks something of `before`. It may have more, and Marsad's own sentences may be worded anew. */
-function losses(before: unknown, now: unknown, path: string): readonly string[] {
-  // These are the addresses of the machine that runs the test, and no file stores them.
-  if (path === 'class.addresses') return [];
+function losses(before: unknown, now: unknown, path: string, isOwnVersion: boolean): readonly string[] {
+  // These are of the machine that runs the test, and no file stores them.
+  if (path === 'class.addresses' || path === 'auditCheck.machine') return [];
   // Only the version that began a run resumes it.
-  if (path.endsWith('.canResume')) return now === false ? [] : [`${path}: is ${now}`];
+  if (path.endsWith('.canResume') && !isOwnVersion) return now === false ? [] : [`${path}: is ${now}`];
   if (typeof before !== 'object' || before === null || typeof now !== 'object' || now === null)
     return before === now ? [] : [`${path}: ${JSON.stringify(before)} is now ${JSON.stringify(now)}`];
   if ('en' in before && 'ar' in before) return 'en' in now && 'ar' in now ? [] : [`${path}: no text`];
   return Object.entries(before).flatMap(([key, value]) =>
-    key === 'message' || key === 'hint' ? [] : losses(value, (now as Record<string, unknown>)[key], `${path}.${key}`),
+    key === 'message' || key === 'hint'
+      ? []
+      : losses(value, (now as Record<string, unknown>)[key], `${path}.${key}`, isOwnVersion),
   );
 }
 
 const contentsOf = (files: readonly string[]): Map<string, Buffer> =>
   new Map(files.map((file) => [file, readFileSync(file)]));
+/** The copy of the team's history is set aside, and made again. */
+const keptAt = (file: string): string => (existsSync(`${file}.damaged`) ? `${file}.damaged` : file);
 const changedSince = (contents: ReadonlyMap<string, Buffer>): readonly string[] =>
-  [...contents].filter(([file, content]) => !readFileSync(file).equals(content)).map(([file]) => file);
+  [...contents].filter(([file, content]) => !readFileSync(keptAt(file)).equals(content)).map(([file]) => file);
 
 function setVersion(file: string, version: number): void {
   if (file.endsWith('.db')) {
@@ -84,7 +89,7 @@ const SPOILED = {
 
 /** Their errors show where they are used, or they are read only while a connection is open. */
 const NOT_LISTED =
-  /data.(?:runs|schedules|approvals|scorecard|history|known-servers|deployments|board-memory|deliveries)\b|(?:approval-key|alert-episodes|schedule-origins)\.json$/;
+  /data.(?:runs|schedules|approvals|scorecard|history|known-servers|deployments|board-memory|deliveries|team)\b|(?:approval-key|alert-episodes|schedule-origins|checkpoint)\.json$/;
 
 /** Each would write one of the formats. */
 function saves(app: App): Readonly<Record<string, () => Promise<unknown>>> {
@@ -118,7 +123,8 @@ for (const release of RELEASES) {
     const contents = contentsOf(files.filter((file) => !file.endsWith('.db'))); // the database gets its version
     const asked = questions(await open(), nowMs);
     const lost: string[] = [];
-    for (const [name, answer] of Object.entries(answers)) lost.push(...losses(answer, await asked[name]!(), name));
+    for (const [name, answer] of Object.entries(answers))
+      lost.push(...losses(answer, await asked[name]!(), name, basename(release) === packageInfo.version));
     assert.deepEqual(lost, []);
     assert.deepEqual(await asked['damage']!(), []);
     assert.deepEqual(changedSince(contents), []);
@@ -134,7 +140,8 @@ const storeIn = (folder: string) => ({
 test('the open alerts of each release are read, and survive a change', async (context) => {
   for (const release of RELEASES) {
     const { folder } = await copyOf(release, context);
-    const { id } = JSON.parse(readFileSync(join(folder, 'settings/alert-episodes.json'), 'utf8')).episodes[profileId];
+    const { episodes } = JSON.parse(readFileSync(join(folder, 'settings/alert-episodes.json'), 'utf8'));
+    const [{ id }] = [episodes[profileId]].flat(); // version 1 has one episode for each connection
     const log = { warn: assert.fail } as never;
     const open = () => createAlertEpisodeStore({ ...storeIn(folder), clock: systemClock, log, isOfLab: () => false });
     await open().change(profileId, (all) => [all.map((each) => ({ ...each, answeredBy: 'dba' })), null]);

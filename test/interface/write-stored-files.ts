@@ -88,6 +88,8 @@ async function backUpContinuously(app: App): Promise<string> {
     return until;
   }
   await count();
+  await keys.set('released:deleted', 'in the undo log');
+  await runRunbook({ app, profileId }, 'redis.delete-keys', { pattern: 'released:deleted' });
   await app.call('continuous.set', { profileId, enabled: true });
   await waitFor(async () =>
     (await app.call('continuous.status', onProfile)).sides.every(({ phase }) => phase === 'saving'),
@@ -96,6 +98,7 @@ async function backUpContinuously(app: App): Promise<string> {
   const until = await restorableTime();
   await count();
   await restorableTime();
+  await app.call('team.sync', onProfile);
   await cp(join(HOME, 'store'), join(out, 'store'), { recursive: true });
   await app.call('continuous.set', { profileId, enabled: false });
   return until;
@@ -171,6 +174,22 @@ async function operate(app: App): Promise<void> {
   await stateOf(app, 'run.watch', { runId }, ({ waitingFor }) => waitingFor !== null);
 }
 
+async function beginMove(app: App): Promise<void> {
+  const row = { section: 'collections', subject: 'released.users', path: 'email', rule: 'email' } as const;
+  await app.call('masks.save', { onProfile: profileId, edit: { add: [row] } });
+  const seeds = [`127.0.0.1:${(await servers.redisNode()).port}`];
+  const profile = {
+    id: 'new',
+    name: 'New',
+    environment: 'staging' as const,
+    colour: '#b3261e',
+    redis: { seeds },
+    stores: [],
+  };
+  await app.call('profiles.save', { profile, secrets: {}, keepSecrets: false });
+  await runRunbook({ app, profileId: 'new' }, 'move.start', { from: profileId, what: 'redis' });
+}
+
 /** The files of the class and the seat hold TLS keys. They were made for this class, and protect nothing. */
 async function teach(app: App): Promise<void> {
   await app.call('course.visit', { session: 1, stage: 'text', section: 1 });
@@ -190,7 +209,7 @@ try {
   lifetime.add(() => app.dispose());
   await connect(app);
   const until = await backUpContinuously(app);
-  for (const work of [operate, noteWorkerRun, observe, teach]) await work(app);
+  for (const work of [beginMove, operate, noteWorkerRun, observe, teach]) await work(app);
   await waitFor(async () => (await readdir(paths.settings)).includes('alert-episodes.json'), {
     what: 'an open alert',
     timeoutMs: 300_000,
