@@ -7,8 +7,12 @@ import { storageStatsOf } from '../../servers/mongo/collections/list-collections
 import { withMongoErrors } from '../../servers/mongo/errors.ts';
 import { eachBsonField } from '../../servers/mongo/raw/bson.ts';
 import type { Session } from '../../fleet/session.ts';
-import { describeDocumentFields, type SampledDocument } from '../../servers/mongo/queries/describe-fields.ts';
-import { decodeDocument } from '../../servers/mongo/values/documents.ts';
+import {
+  describeDocumentFields,
+  MAX_ELEMENTS,
+  type SampledDocument,
+} from '../../servers/mongo/queries/describe-fields.ts';
+import { decodeDocument, decodeDocumentStart } from '../../servers/mongo/values/documents.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 import { bsonToFoundDocument, requireCollectionExists } from './documents.ts';
 import { openCollection } from './query.ts';
@@ -114,7 +118,10 @@ const OBJECT_ID = 0x07;
 
 export function summariseSampledDocument(document: Buffer): SampledDocument {
   const field = [...eachBsonField(document)].find(([name]) => name === '_id')?.[1];
-  return { id: field?.type === OBJECT_ID ? new ObjectId(field.bytes) : null, read: () => decodeDocument(document) };
+  return {
+    id: field?.type === OBJECT_ID ? new ObjectId(field.bytes) : null,
+    read: () => decodeDocumentStart(document, MAX_ELEMENTS),
+  };
 }
 
 function sizeRow(document: Buffer, bytes: number): CollectionSample['largest'][number] {

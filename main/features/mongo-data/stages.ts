@@ -5,12 +5,13 @@ import { AppError } from '../../../shared/errors.ts';
 import { withMongoErrors } from '../../servers/mongo/errors.ts';
 import { isWriteStage, limitPipelineToSample } from '../../servers/mongo/queries/pipeline.ts';
 import { rawBsonDocument } from '../../servers/mongo/values/documents.ts';
-import { formatMongoshIndented } from '../../servers/mongo/values/print.ts';
+import { formatMongoshStart } from '../../servers/mongo/values/print.ts';
 import { truncateWithEllipsis } from '../../runbooks/data-edits/parts.ts';
 import { requireCollectionExists } from './documents.ts';
 import { DIRECT_READ_PREFERENCE, type ParsedMongoQuery } from './query.ts';
 
 const SHOWN_DOCUMENTS = 3;
+const SHOWN_LENGTH = 2000;
 /** For all stages together. */
 const PREVIEW_MS = 10_000;
 
@@ -40,7 +41,9 @@ export async function previewPipelineStages(
       );
       outputs.push({
         ...output,
-        documents: found.map((bytes) => truncateWithEllipsis(formatMongoshIndented(rawBsonDocument(bytes)))),
+        documents: found.map((bytes) =>
+          truncateWithEllipsis(formatMongoshStart(rawBsonDocument(bytes), SHOWN_LENGTH), SHOWN_LENGTH),
+        ),
       });
     } catch (error) {
       if (!(error instanceof AppError) || signal.aborted) throw error;

@@ -10,7 +10,7 @@ const MAX_FIELDS = 300;
 /** Of the other fields only the names are kept, and only so many: some applications use ids as names. */
 const MAX_LEFT_OUT = 10_000;
 /** A list of thousands says no more than its first elements. */
-const MAX_ELEMENTS = 20;
+export const MAX_ELEMENTS = 20;
 const DEEPEST = 8;
 /** Longer values are counted by their hash, which bounds the memory. Binary data is ordered by this many bytes. */
 const COMPARED = 120;

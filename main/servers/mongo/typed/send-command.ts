@@ -7,7 +7,15 @@ import { appError } from '../../../kit/app-error.ts';
 import { mongoTimeMs } from '../clock.ts';
 import { mongoCommandName } from '../guard.ts';
 import { readInternalNamespaces } from '../own-names.ts';
-import { decodeDocument, getDocumentField, isDocument } from '../values/documents.ts';
+import {
+  decodeBsonElement,
+  decodeDocument,
+  getDocumentField,
+  isDocument,
+  parseBsonElements,
+  rawBsonValue,
+  type BsonElement,
+} from '../values/documents.ts';
 import { withTimeOfNow } from '../values/parse.ts';
 import { formatMongosh, formatMongoshIndented, formatWriteError } from '../values/print.ts';
 import {
@@ -84,11 +92,14 @@ export async function* sendTypedCommand(
   if (!/^(?:\$external|[^/\\. "$\0]{1,63})$/.test(database))
     throw appError('bad_request', 'mongo.no-database-name', { database }, { details: { field: 'database' } });
   const db = client.db(database);
+  const isOnlyPrinted =
+    path.length === 0 && !hidesPasswords && /^(?:find|aggregate)$/.test(mongoCommandName(typed.command));
   const ask = async (command: Document): Promise<Document> =>
     exactReply(
       await db
         .command(command, { ...options, raw: true, promoteValues: false, bsonRegExp: true })
         .catch(asWriteFailure),
+      isOnlyPrinted,
     );
   const print = (value: unknown): string => formatMongoshIndented(hidesPasswords ? withPasswordsHidden(value) : value);
   const reply = await ask(withFirstBatch(typed.command, pageSize));
@@ -143,12 +154,26 @@ function withFirstBatch(command: Document, pageSize: number): Document {
 }
 
 /** With `raw`, the driver leaves each embedded document as its bytes. The gossip of the cluster's time is no part of an answer. */
-function exactReply({ $clusterTime: _gossip, operationTime: _time, ...reply }: Document): Document {
+function exactReply(
+  { $clusterTime: _gossip, operationTime: _time, ...reply }: Document,
+  isOnlyPrinted: boolean,
+): Document {
   const exact = (value: unknown): unknown =>
     Array.isArray(value) ? value.map(exact) : value instanceof Uint8Array ? decodeDocument(Buffer.from(value)) : value;
+  if (isOnlyPrinted && reply['cursor'] instanceof Uint8Array)
+    reply['cursor'] = withRawBatch(Buffer.from(reply['cursor']));
   return Object.fromEntries(
     Object.entries(reply).map(([name, value]) => [name, name === 'ok' ? Number(value) : exact(value)]),
   );
+}
+
+/** Documents are printed from their bytes, so to decode them would only double the work. */
+function withRawBatch(cursor: Buffer): Document {
+  const valueOf = (name: string, element: BsonElement): unknown =>
+    name.endsWith('Batch')
+      ? parseBsonElements(element.bytes).map(([, each]) => rawBsonValue(each))
+      : decodeBsonElement(element);
+  return Object.fromEntries(parseBsonElements(cursor).map(([name, element]) => [name, valueOf(name, element)]));
 }
 
 /** `*` stands for each item of a list. */

@@ -52,7 +52,12 @@ export function encodeDocument(document: Document): Buffer {
 
 /** Numbers stay `Int32`, `Long` and `Double`. Encoding the result gives the same bytes again. */
 export function decodeDocument(bytes: Buffer): Document {
-  return documentFromEntries(parseBsonElements(bytes).map(([name, element]) => [name, decodeBsonElement(element)]));
+  return decodeDocumentStart(bytes, Infinity);
+}
+
+/** The same, with only the first `items` of each array. */
+export function decodeDocumentStart(bytes: Buffer, items: number): Document {
+  return documentFromEntries(parseBsonElements(bytes).map(([name, each]) => [name, decodeBsonElement(each, items)]));
 }
 
 /** For plan data and journals, which are JSON. */
@@ -92,10 +97,12 @@ export function isSameBsonElement(one: BsonElement, other: BsonElement): boolean
   return one.type === other.type && one.bytes.equals(other.bytes);
 }
 
-export function decodeBsonElement(element: BsonElement): unknown {
-  if (element.type === BSONType.object) return decodeDocument(element.bytes);
+export function decodeBsonElement(element: BsonElement, items = Infinity): unknown {
+  if (element.type === BSONType.object) return decodeDocumentStart(element.bytes, items);
   if (element.type === BSONType.array)
-    return parseBsonElements(element.bytes).map(([, item]) => decodeBsonElement(item));
+    return parseBsonElements(element.bytes)
+      .slice(0, items)
+      .map(([, item]) => decodeBsonElement(item, items));
   const common = decodeCommonValue(element);
   if (common !== undefined) return common;
   try {

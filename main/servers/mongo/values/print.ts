@@ -19,6 +19,10 @@ export const formatMongosh = (value: unknown): string => print(toBsonElement(val
 /** In mongosh notation, with a line for each field unless all of them fit on one. */
 export const formatMongoshIndented = (value: unknown): string => print(toBsonElement(value), SHELL, '');
 
+/** Begins as `formatMongoshIndented` does, for more than `length` characters. It spares the work on the rest. */
+export const formatMongoshStart = (value: unknown, length: number): string =>
+  print(toBsonElement(value), SHELL, '', Math.max(length, WIDTH));
+
 /**
  * Typed fields as a plan shows them. A plan is made again when its run starts and must then read the same, so a value that depends on the
  * clock or on chance stays as it was typed.
@@ -53,16 +57,18 @@ interface Notation {
 const WIDTH = 90;
 
 /** `indent` is null to stay on one line. */
-function print(element: BsonElement, notation: Notation, indent: string | null): string {
+function print(element: BsonElement, notation: Notation, indent: string | null, most = Infinity): string {
   const isArray = element.type === BSONType.array;
   if (!isArray && element.type !== BSONType.object) return notation.scalar(element);
   const { space } = notation;
   const inner = indent === null ? null : `${indent}  `;
-  const fields = parseBsonElements(element.bytes).map(([name, each]): BsonEntry<string> => [
-    name,
-    print(each, notation, inner),
-  ]);
-  const isMap = !isArray && notation === SHELL && needsMap(fields.map(([name]) => name));
+  const elements = parseBsonElements(element.bytes);
+  const fields: BsonEntry<string>[] = [];
+  for (let printed = 0; fields.length < elements.length && printed <= most; printed += fields.at(-1)![1].length) {
+    const [name, each] = elements[fields.length]!;
+    fields.push([name, print(each, notation, inner, most)]);
+  }
+  const isMap = !isArray && notation === SHELL && needsMap(elements.map(([name]) => name));
   const parts = fields.map(([name, value]) => {
     if (isArray) return value;
     return isMap ? `[${quoted(name)}, ${value}]` : `${notation.name(name)}:${space}${value}`;
