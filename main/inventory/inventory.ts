@@ -5,9 +5,7 @@ import { systemClock } from '../kit/system-clock.ts';
 import type { ServerContext } from '../steps/step.ts';
 import type { InventoryRequest } from './reading.ts';
 
-export interface InventoryOptions extends Partial<
-  Pick<InventoryRequest, 'depth' | 'watchMs' | 'pollMs' | 'otherKeys' | 'isAsked' | 'onKeys' | 'withRecords'>
-> {
+export interface InventoryOptions extends Partial<Omit<InventoryRequest, 'declarations' | 'watch' | 'signal'>> {
   /** Absent: all that the connection has. */
   readonly systems?: readonly InventorySystem[];
 }

@@ -193,6 +193,15 @@ function findQueues(keys: readonly SampledKey[]): readonly Queue[] {
   return queues;
 }
 
+/** Whether a key may show a queue to which one of these names belongs. The keys of a queue begin alike, unless a library names them. */
+export function mayShareQueue(names: readonly string[]): (key: Buffer) => boolean {
+  return (key) => {
+    const text = key.toString();
+    const start = /^[A-Za-z{]*/.exec(text)![0];
+    return names.some((name) => name.startsWith(start)) || REDIS_QUEUE_LIBRARIES.some(({ sign }) => sign.test(text));
+  };
+}
+
 function joinQueues(queues: readonly Queue[]): Queue {
   const members = [...new Set(queues.flatMap((queue) => queue.members))];
   const isCovered = (member: string): boolean =>

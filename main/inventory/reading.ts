@@ -19,8 +19,12 @@ export interface InventoryRequest {
   readonly pollMs?: number | undefined;
   /** Keys that are judged together with the live ones, such as those of a backup. */
   readonly otherKeys?: SampledKeys | undefined;
-  /** For a quick answer. Only these keys and a few of each family are asked for their type and expiry. */
-  readonly isAsked?: ((key: Buffer, database: number) => boolean) | undefined;
+  /** The keys that a plan changes. They are sampled apart from the rest of their family, so that a few among many are not passed over. */
+  readonly isChosen?: ((key: Buffer, database: number) => boolean) | undefined;
+  /** For a quick answer about one key. Only these are asked for their type and expiry, and only a few of each family. */
+  readonly isRelated?: ((key: Buffer) => boolean) | undefined;
+  /** Of MongoDB's collections, only these are read. */
+  readonly isWanted?: ((namespace: string) => boolean) | undefined;
   /** Gets all keys by which a Redis database was judged. */
   readonly onKeys?: ((database: number, keys: readonly SampledKey[]) => void) | undefined;
 }

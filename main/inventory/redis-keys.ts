@@ -8,12 +8,13 @@ import { keyFamilyPattern } from '../servers/redis/keys/key-family.ts';
 import { hasPerSlotHashTables, scanNodeKeys } from '../servers/redis/keys/scan-node.ts';
 import type { RedisAccess } from '../servers/redis/redis-access.ts';
 import type { SampledKey } from './key-groups.ts';
+import { hasDigit } from './key-sampler.ts';
 import { readValue, type ValueReading } from './key-purposes.ts';
 import type { Gaps, InventoryRequest } from './reading.ts';
 import type { RedisConnection } from './redis-clients.ts';
 import { keysOfCommand, type KeyCommand } from './usage/key-traffic.ts';
 
-export interface NodeSampling extends Pick<InventoryRequest, 'isAsked'> {
+export interface NodeSampling extends Pick<InventoryRequest, 'isChosen' | 'isRelated'> {
   readonly redis: RedisAccess;
   readonly node: RedisNode;
   readonly clock: Clock;
@@ -24,7 +25,7 @@ export interface NodeSampling extends Pick<InventoryRequest, 'isAsked'> {
 }
 
 const MAX_KEYS = 30_000;
-const FEW_OF_FAMILY = 3;
+const OF_FAMILY = { first: 3, thenEvery: 32 } as const;
 const LONGEST_SCAN_MS = 3000;
 const MAX_STREAMS = 200;
 const VALUES = { ofFamily: 3, inAll: 300, bytes: 2048, fields: 40 } as const;
@@ -37,23 +38,33 @@ export interface KeySample {
   readonly isWhole: boolean;
 }
 
+interface FamilyCount {
+  named: number;
+  found: number;
+  isAskedAll: boolean;
+}
+
+/** A page of names is one command, but type and expiry are two for each key. So where not all keys are seen anyway, it asks only some of each family. */
 export async function sampleKeys(
   sampling: NodeSampling,
   database: number,
   isCluster: boolean,
   habits: readonly KeyHabit[],
 ): Promise<KeySample> {
-  const { node, clock, signal, gaps, share, isAsked } = sampling;
+  const { node, clock, signal, gaps, share, isChosen, isRelated } = sampling;
+  const isQuick = isRelated !== undefined;
   const redis = sampling.redis.inDatabase(database);
   const endMs = performance.now() + LONGEST_SCAN_MS;
   const found: Omit<SampledKey, 'weight'>[] = [];
-  const [maxKeys, families] = [Math.ceil(MAX_KEYS * share), new Map<string, number>()];
+  const maxKeys = Math.ceil(MAX_KEYS * share);
+  const [families, familyOfKey] = [new Map<string, FamilyCount>(), new Map<(typeof found)[number], FamilyCount>()];
   let [total, named] = [0, 0];
-  const isAmongFew = (key: Buffer): boolean => {
-    const family = keyFamilyPattern(key);
-    named += 1;
-    return families.set(family, (families.get(family) ?? 0) + 1).get(family)! <= FEW_OF_FAMILY;
-  };
+  function familyOf(key: Buffer): FamilyCount {
+    // One list without an id among a million strings may be a queue.
+    const isAskedAll = !isQuick && (total <= maxKeys || !hasDigit(key));
+    const id = isAskedAll ? '' : `${isChosen?.(key, database)} ${keyFamilyPattern(key)}`;
+    return families.get(id) ?? families.set(id, { named: 0, found: 0, isAskedAll }).get(id)!;
+  }
   const scanning = scanNodeKeys({
     redis,
     clock,
@@ -63,13 +74,27 @@ export async function sampleKeys(
     slots: hasPerSlotHashTables(node, isCluster) ? node.ranges : null,
     isUnsized: true,
     maxKeys,
-    ...(isAsked && { wanted: (key: Buffer) => isAmongFew(key) || isAsked(key, database) }),
+    wanted(key) {
+      named += 1;
+      if (isQuick && !isRelated(key)) return false;
+      const family = familyOf(key);
+      family.named += 1;
+      if (family.isAskedAll || family.named <= OF_FAMILY.first) return true;
+      return !isQuick && family.named % OF_FAMILY.thenEvery === 0;
+    },
     goesOn: () => performance.now() < endMs && named < maxKeys,
     onTotals: (totals) => (total = totals.reduce((sum, count) => sum + count, 0)),
     onGroup(_stratum, { names }, facts) {
-      for (const [index, each] of facts.entries())
-        if (each?.type)
-          found.push({ name: Buffer.from(names.at(index)), type: each.type, hasTtl: each.ttlMs !== null });
+      for (const [index, each] of facts.entries()) {
+        if (!each?.type) continue;
+        const key = { name: names.at(index), type: each.type, hasTtl: each.ttlMs !== null };
+        const family = familyOf(key.name);
+        family.found += 1;
+        // Any one of many streams may have a consumer group.
+        family.isAskedAll ||= !isQuick && key.type === 'stream';
+        found.push(key);
+        familyOfKey.set(key, family);
+      }
     },
   });
   const isWhole = (await gaps.unlessRefused('SCAN', 'data', scanning)) ?? false;
@@ -87,15 +112,14 @@ export async function sampleKeys(
   const groupCounts = new Map(streams.map((key, at) => [key, Array.isArray(replies[at]) ? replies[at].length : 0]));
   const refilled = habits.filter((each) => each.database === database && each.habit === 'refilled');
   const values = await readValues({ ...sampling, redis }, found, new Set(refilled.map(({ pattern }) => pattern)));
-  const ofSample = isWhole ? 1 : Math.max(1, total / (isAsked ? named : found.length));
-  const asked = Map.groupBy(isAsked ? found : [], ({ name }) => keyFamilyPattern(name));
-  const ofFamily = (family: string): number => families.get(family)! / asked.get(family)!.length;
+  const ofSample = isWhole ? 1 : Math.max(1, total / named);
+  const inFamily = (family: FamilyCount): number => (family.isAskedAll && isWhole ? 1 : family.named / family.found);
   return {
     database,
     isWhole,
     keys: found.map((key) => ({
       ...key,
-      weight: isAsked ? ofSample * ofFamily(keyFamilyPattern(key.name)) : ofSample,
+      weight: ofSample * inFamily(familyOfKey.get(key)!),
       value: values.get(key),
       consumedBy: groupCounts.get(key) ? 'consumer-group' : undefined,
     })),

@@ -32,7 +32,8 @@ export async function readRedisInventory(
     signal,
     pollMs = ACTIVE_MS,
     otherKeys = new Map(),
-    isAsked,
+    isChosen,
+    isRelated,
     onKeys,
     watch,
     withRecords,
@@ -47,7 +48,7 @@ export async function readRedisInventory(
     const clients = await readRedisConnections(redis, node, gaps, signal);
     if (depth === 'applications' || !isDataBearingPrimary(node))
       return { ...clients, accesses: [], samples: [], habits: [], slowLog: null };
-    const sampling = { redis, node, clock, signal, gaps, share, isAsked };
+    const sampling = { redis, node, clock, signal, gaps, share, isChosen, isRelated };
     // A client that has been idle for a while polls within the rest of that time, or does not poll.
     const dueMs = clients.connections
       .filter(({ role }) => role === 'application')

@@ -6,7 +6,7 @@ import { compileKeyPattern } from '../../servers/redis/keys/key-pattern.ts';
 import { isRedisError } from '../../servers/redis/errors.ts';
 import type { ServerContext } from '../../steps/step.ts';
 import { readInventory } from '../inventory.ts';
-import { groupsMatching, hasId, holdsEntries, keyGroupFinder, type SampledKey } from '../key-groups.ts';
+import { groupsMatching, hasId, holdsEntries, keyGroupFinder, mayShareQueue, type SampledKey } from '../key-groups.ts';
 import { groupSampledKeys, type SampledKeys } from '../key-sampler.ts';
 import { queuesAmong, roleInQueue, type Queue } from '../queues.ts';
 import {
@@ -68,7 +68,8 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
       watchMs,
       pollMs: LONGEST_POLL_MS + IDLE_PRECISION_MS,
       otherKeys: old,
-      isAsked: change.effect === 'edits' ? isChosen : undefined,
+      isChosen,
+      isRelated: change.effect === 'edits' ? mayShareQueue(change.patterns) : undefined,
       onKeys: (database, own) => keys.set(database, own),
     });
     const changed = change.old && !change.reachesNewer ? old : keys;
