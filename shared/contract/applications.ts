@@ -17,6 +17,8 @@ export const applicationsContract = {
     'read',
     ProfileIdInput.extend({
       isWatched: z.boolean().default(true),
+      /** False answers at once, with the clients alone. */
+      withData: z.boolean().default(true),
       systems: z.array(DataDeclarationSchema.shape.system).optional(),
     }),
   ),

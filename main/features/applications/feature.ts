@@ -8,11 +8,11 @@ import type { Feature, Services } from '../feature.ts';
 export const feature: Feature<typeof applicationsContract, Services<'fleet' | 'declarations' | 'contextOf'>> = {
   contract: applicationsContract,
   start: ({ fleet, declarations, contextOf }) => ({
-    'applications.read': async ({ profileId, isWatched, systems }, { signal }) => {
+    'applications.read': async ({ profileId, isWatched, withData, systems }, { signal }) => {
       await fleet.connect(profileId, {});
       return readInventory(await contextOf(profileId, signal), {
-        depth: isWatched ? 'usage' : 'data',
-        withRecords: true,
+        depth: !withData ? 'applications' : isWatched ? 'usage' : 'data',
+        withRecords: withData,
         ...(systems && { systems }),
       });
     },

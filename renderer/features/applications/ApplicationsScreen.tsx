@@ -39,6 +39,10 @@ export function ApplicationsScreen() {
   const { data, error, isAsking, ask } = useAnswer(profileId, (signal) =>
     call('applications.read', { profileId }, { signal }),
   );
+  const clients = useAnswer(profileId, (signal) =>
+    call('applications.read', { profileId, withData: false }, { signal }),
+  );
+  const shown = data ?? (error ? undefined : clients.data);
   const [corrected, setCorrected] = useState<DataGroup>();
   const [isWatching, setIsWatching] = useState(false);
   const systems = (Object.keys(SYSTEMS) as InventorySystem[]).filter((system) => row?.profile[system] !== undefined);
@@ -72,7 +76,7 @@ export function ApplicationsScreen() {
       {data && inventoryNotes(data).length > 0 && <Notice title={inventoryNotes(data).map(say).join(' ')} />}
       {error && <ErrorState error={error} onRetry={ask} />}
       {systems.map((system) => {
-        const own = data && systemInventory(data, system);
+        const own = shown && systemInventory(shown, system);
         const isListed = list === system;
         const toggle = (
           <Button kind="quiet" onPress={() => updateRouteParams({ list: isListed ? undefined : system })}>
@@ -87,7 +91,7 @@ export function ApplicationsScreen() {
           <Panel key={system} title={SYSTEMS[system]} aside={toggle}>
             {own && hasUnseenUse(own) && <p className="small mb-6">{t(`unseen.${system}`)}</p>}
             {own ? (
-              <UsageTable inventory={own} onCorrect={setCorrected} />
+              <UsageTable inventory={own} isReading={!data} onCorrect={setCorrected} />
             ) : (
               !error && <Skeleton lines={4} height={44} />
             )}

@@ -21,6 +21,7 @@ import {
 import { countWithNounText } from '../../../shared/views/view.ts';
 import { Button } from '../../components/Button.tsx';
 import { Tag } from '../../components/Health.tsx';
+import { ProgressBar } from '../../components/ProgressIndicator.tsx';
 import { Scrollable } from '../../components/Screen.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
@@ -34,10 +35,12 @@ const ICONS = { queue: ListOrdered, sessions: KeyRound, locks: Lock, cache: Laye
 
 interface UsageTableProps {
   readonly inventory: SystemInventory;
+  /** Only the applications are known so far. */
+  readonly isReading: boolean;
   onCorrect(group: DataGroup): void;
 }
 
-export function UsageTable({ inventory, onCorrect }: UsageTableProps) {
+export function UsageTable({ inventory, isReading, onCorrect }: UsageTableProps) {
   const t = useWords(en);
   const say = useViewWords();
   const [showsAll, setShowsAll] = useState(false);
@@ -87,7 +90,8 @@ export function UsageTable({ inventory, onCorrect }: UsageTableProps) {
         </table>
       </Scrollable>
       {applications.length === 0 && <p className="py-8 text-muted">{t('noApplications')}</p>}
-      {groups.length === 0 && <p className="py-8 text-muted">{t('noData')}</p>}
+      {groups.length === 0 && <p className="py-8 text-muted">{t(isReading ? 'sampling' : 'noData')}</p>}
+      {isReading && <ProgressBar share={null} label={t('sampling')} />}
       <div className="row justify-between gap-16 pt-6 border-t border-line">
         <span className="small me-auto">
           {[...unattributedHoldsText(inventory), ...otherClientsText(inventory)].map(say).join(' ')}
