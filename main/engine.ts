@@ -25,6 +25,7 @@ import { createUrlCredentialStore } from './fleet/notifications/url-logins.ts';
 import { createNotificationSecrets, createNotificationStore } from './fleet/notifications/notification-store.ts';
 import { createNotifier } from './fleet/notifications/notifier.ts';
 import { scannedSlots } from './fleet/scanned-slots.ts';
+import type { FleetOptions } from './fleet/fleet-options.ts';
 import { driverLoaders, type DriverChoice } from './fleet/connections.ts';
 import { createFleet } from './fleet/fleet.ts';
 import type { ChartHistoryLoader } from './fleet/history.ts';
@@ -56,7 +57,7 @@ import { secretsFromEnvironment } from './terminal/passwords.ts';
 import { createTeamHistory } from './team/create-team-history.ts';
 import { exclusionOfPolicy } from '../shared/backups/stores/exclusion.ts';
 
-export interface EngineOptions extends DriverChoice {
+export interface EngineOptions extends DriverChoice, Pick<FleetOptions, 'measuresCollections'> {
   readonly host: Host;
   readonly clock: Clock;
   readonly log: Log;
@@ -178,7 +179,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     outlookOf: (profileId) => outlooks.get(profileId) ?? [],
     recall: (...asked) => recall(...asked),
     lingerMs: 300_000, // the shortest chart
-    measuresCollections: options.servers === undefined,
+    measuresCollections: options.measuresCollections,
   });
 
   const openMoves = async () => (await import('./between/move/move-files.ts')).createMoveFiles(paths.data, reportFile);

@@ -114,7 +114,7 @@ export async function runCliCommand(words: readonly string[]): Promise<void> {
   // The engine is loaded only when a command runs, so that help and wrong words are answered without it.
   provideApp(async ({ host, log }, servers) => {
     const [{ createApp }, { systemClock }] = await Promise.all([import('../app.ts'), import('../kit/system-clock.ts')]);
-    return createApp({ host, clock: systemClock, log, servers });
+    return createApp({ host, clock: systemClock, log, servers, measuresCollections: host.face !== 'command-line' });
   });
   setTerminalLanguage(
     languageInArguments(words) ?? (await readDefaultLanguage(createNodeHost('command-line').paths.settings)),

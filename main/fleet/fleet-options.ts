@@ -43,7 +43,7 @@ export interface FleetOptions extends Pick<SessionOptions, 'recall' | 'alertsOnD
   readonly outlookOf?: (profileId: string) => readonly CapacityForecast[];
   /** How long a session goes on reading when nobody looks any more, so that charts have no hole after a look elsewhere. */
   readonly lingerMs: number;
-  /** False for a command that shows no sizes: to measure the collections takes three commands for each. Default: true. */
+  /** False for a command, which asks for the sizes that it shows. The board then has them only for an alert rule. Default: true. */
   readonly measuresCollections?: boolean | undefined;
   /** Hears of bugs that must not stop the polling. */
   readonly report: (error: unknown) => void;

@@ -162,6 +162,8 @@ export function createSession(options: SessionOptions): Session {
   const heartbeats = createBackupHeartbeatReader(backups, profile.id, clock);
   const needsAvailability = (): boolean =>
     options.rules?.().some(({ figure }) => figure === 'app.availability') ?? false;
+  const needsSizes =
+    options.measuresCollections !== false || options.rules?.().some(({ figure }) => figure.startsWith('data.'));
   const readers = {
     heartbeat: reader(hasStore ? heartbeats.read : null, HEARTBEAT_PERIOD_MS),
     apps: reader(
@@ -170,9 +172,7 @@ export function createSession(options: SessionOptions): Session {
     redis: reader(redis && (() => redis.read({ allowsSplit: true }))),
     mongo: reader(mongo && (() => mongo.read({ allowsSplit: true }))),
     collections: reader(
-      mongo && options.measuresCollections !== false
-        ? () => mongo.readCollections(onlookers > 0 ? 'all' : 'in-turn')
-        : null,
+      mongo && needsSizes ? () => mongo.readCollections(onlookers > 0 ? 'all' : 'in-turn') : null,
       COLLECTIONS_PERIOD_MS,
     ),
     backups: reader(hasStore ? () => backups.read() : null, BACKUPS_PERIOD_MS),

@@ -60,7 +60,7 @@ export function companionsOf(
   declarations: readonly DataDeclaration[],
 ): readonly string[] {
   const [isChosen, known] = [new Set(chosen), new Set(all)];
-  const named = all.filter((each) => /\.(?:files|chunks)$/.test(each));
+  const named = all.filter(isBucketHalf);
   return groupCollections(
     named.map((namespace) => ({ namespace, documents: 0, fields: [] })),
     declarations,
@@ -68,6 +68,8 @@ export function companionsOf(
     .filter(({ members }) => members.some((member) => isChosen.has(member)))
     .flatMap(({ members }) => members.filter((member) => known.has(member) && !isChosen.has(member)));
 }
+
+export const isBucketHalf = (namespace: string): boolean => /\.(?:files|chunks)$/.test(namespace);
 
 /** A client finds a file there and then reads its chunks, so those have to be back first. */
 export const isFileList = (namespace: string): boolean => namespace.endsWith('.files');

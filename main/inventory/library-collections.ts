@@ -2,10 +2,17 @@
 
 import { belongsTogether } from '../../shared/model/apps/inventory.ts';
 import type { ServerContext } from '../steps/step.ts';
+import { isBucketHalf } from './collection-groups.ts';
 import { readInventory } from './inventory.ts';
 
-export async function readLibraryCollections(context: ServerContext): Promise<ReadonlySet<string>> {
-  const { groups } = await readInventory(context, { depth: 'data', systems: ['mongo'] });
+/** It reads only `among`, and the halves of file buckets, which are known by each other. */
+export async function readLibraryCollections(
+  context: ServerContext,
+  among: readonly string[],
+): Promise<ReadonlySet<string>> {
+  const asked = new Set(among);
+  const isWanted = (namespace: string): boolean => asked.has(namespace) || isBucketHalf(namespace);
+  const { groups } = await readInventory(context, { depth: 'data', systems: ['mongo'], isWanted });
   const owned = groups.filter(
     (group) => belongsTogether(group) || group.purpose === 'sessions' || group.purpose === 'locks',
   );

@@ -1,13 +1,22 @@
 // The inventory of a replica set: its clients, its collections, and which of the former use which of the latter.
 
-import type { Collection, Db, Document, MongoClient } from 'mongodb';
+import type { Collection, Document, MongoClient } from 'mongodb';
 import { formatAddress } from '../../shared/address.ts';
 import type { DataGroup, ObservedUse } from '../../shared/model/apps/inventory.ts';
 import type { MongoMember } from '../../shared/model/mongo.ts';
 import { queryEachServer } from '../kit/few-at-a-time.ts';
-import { listCollections, listUserDatabases } from '../servers/mongo/collections/list-collections.ts';
+import { aggregateTogether } from '../servers/mongo/collections/aggregate-together.ts';
+import { readDocumentCounts } from '../servers/mongo/collections/collection-totals.ts';
+import {
+  listCollections,
+  listUserDatabases,
+  userCollectionFilter,
+  type ListedCollection,
+} from '../servers/mongo/collections/list-collections.ts';
+import { parseNamespace } from '../servers/mongo/collections/names.ts';
 import { isRefused, withMongoErrors } from '../servers/mongo/errors.ts';
 import type { MongoAccess } from '../servers/mongo/mongo-access.ts';
+import { readInternalNamespaces } from '../servers/mongo/own-names.ts';
 import { mapSideBySide } from '../servers/mongo/wire/distance.ts';
 import { applicationId, joinApplications, joinHolds, joinUses, type ConnectionUse } from './applications.ts';
 import { groupCollections, type SampledCollection } from './collection-groups.ts';
@@ -20,6 +29,7 @@ import { OBSERVED_WITHIN_MS, withObservedUses } from './usage/observed.ts';
 const LONGEST_SAMPLING_MS = 4000;
 const DOCUMENTS = 5;
 const AT_ONCE = 4;
+const READ_TOGETHER = 100;
 /** The reading only names the members, each of which is then asked itself. */
 const MEMBERS_LAST_MS = 1000;
 
@@ -34,24 +44,30 @@ export async function readFieldNames(collection: Collection): Promise<readonly s
   return (await collection.aggregate([...FIELD_NAMES], MONGO_READ_OPTIONS).toArray()).flatMap(({ names }) => names);
 }
 
-/** The same of several collections of one database, by their names, in one round trip. It fails if the server refuses any of them. */
-export async function readFieldNamesTogether(
-  database: Db,
-  names: readonly string[],
+/** The same of many collections, by namespace. */
+export async function readFieldsOf(
+  client: MongoClient,
+  namespaces: readonly string[],
+  unlessRefused: (database: string, reading: Promise<readonly string[]>) => Promise<readonly string[] | null>,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  const pipelineOf = (name: string): Document[] => [...FIELD_NAMES, { $addFields: { of: { $literal: name } } }];
-  const others = names.slice(1).map((coll) => ({ $unionWith: { coll, pipeline: pipelineOf(coll) } }));
-  const options = { ...MONGO_READ_OPTIONS, batchSize: DOCUMENTS * names.length + 1 };
-  const rows = await database
-    .collection(names[0]!)
-    .aggregate([...pipelineOf(names[0]!), ...others], options)
-    .toArray();
-  return new Map(names.map((name) => [name, rows.flatMap((row) => (row['of'] === name ? row['names'] : []))]));
+  const all = namespaces.map(parseNamespace).map(({ database, name }) => client.db(database).collection(name));
+  const together = await aggregateTogether(all, FIELD_NAMES, { ...MONGO_READ_OPTIONS, size: [2, READ_TOGETHER] });
+  const fields = new Map<string, readonly string[]>();
+  for (const [namespace, rows] of together)
+    fields.set(
+      namespace,
+      rows.flatMap(({ names }) => names),
+    );
+  const left = all.filter(({ namespace }) => !together.has(namespace));
+  await mapSideBySide(client, left, 2 * AT_ONCE, async (collection) => {
+    fields.set(collection.namespace, (await unlessRefused(collection.dbName, readFieldNames(collection))) ?? []);
+  });
+  return fields;
 }
 
 export async function readMongoInventory(
   mongo: MongoAccess,
-  { depth, declarations, signal, watchMs, watch, withRecords }: InventoryRequest,
+  { depth, declarations, signal, watchMs, watch, withRecords, isWanted }: InventoryRequest,
 ): Promise<SystemInventory> {
   const gaps = new Gaps('mongo', isRefused);
   const reading = await mongo.read({ allowsSplit: true, maxAgeMs: MEMBERS_LAST_MS });
@@ -78,7 +94,7 @@ export async function readMongoInventory(
   const { collections, isWhole, rates } = await withMongoErrors(formatAddress(members[0]!), async () => ({
     // First, because `top` would count the reads of the sample too.
     rates: primary ? await readOperationRates(mongo.member(primary.key), watchMs, signal) : null,
-    ...(await sampleCollections(mongo.client(), gaps, signal)),
+    ...(await sampleCollections(mongo.client(), gaps, signal, isWanted)),
   }));
   const seen = read.flatMap((each) => each.seen);
   const groups = groupCollections(collections, declarations).map((group): DataGroup => {
@@ -106,28 +122,45 @@ async function sampleCollections(
   client: MongoClient,
   gaps: Gaps,
   signal: AbortSignal,
+  isWanted: InventoryRequest['isWanted'] = () => true,
 ): Promise<{ readonly collections: readonly SampledCollection[]; readonly isWhole: boolean }> {
   const databases = (await gaps.unlessRefused('listDatabases', 'data', listUserDatabases(client))) ?? [];
-  const listed = await mapSideBySide(client, databases, AT_ONCE, (database) =>
-    gaps.unlessRefused(`listCollections ${database}`, 'data', listCollections(client, database)),
-  );
+  const isOfUser = userCollectionFilter(await readInternalNamespaces(client));
+  const listed = await mapSideBySide(client, databases, AT_ONCE, (database) => {
+    const isListed = (entry: Document): boolean => isOfUser(entry) && isWanted(`${database}.${entry['name']}`);
+    return gaps.unlessRefused(`listCollections ${database}`, 'data', listCollections(client, database, isListed));
+  });
   const endMs = performance.now() + LONGEST_SAMPLING_MS;
   const stored = listed.flatMap((each) => each ?? []).filter(({ type }) => type !== 'view');
+  // A time series has no index on `_id`, and is no queue.
+  const plain = stored.filter(({ type }) => type !== 'timeseries');
+  const batches = Map.groupBy(plain, ({ database }, index) => `${database}.${Math.floor(index / READ_TOGETHER)}`);
+  const unlessRefused = <Reply>(database: string, reading: Promise<Reply>) =>
+    gaps.unlessRefused(`find ${database}`, 'data', reading);
+  async function count(some: readonly ListedCollection[]): Promise<readonly (readonly [string, number])[]> {
+    const counted = await unlessRefused(some[0]!.database, readDocumentCounts(client, some, MONGO_READ_OPTIONS));
+    if (counted !== null || some.length === 1) return [...(counted ?? [])];
+    // A user may be allowed to read only some of them.
+    return (await mapSideBySide(client, some, AT_ONCE, (each) => count([each]))).flat();
+  }
+  const [counts, fields] = [new Map<string, number>(), new Map<string, readonly string[]>()];
   let isWhole = true;
-  const collections = await mapSideBySide(client, stored, AT_ONCE, async ({ database, name, type, indexes }) => {
+  await mapSideBySide(client, [...batches.values()], AT_ONCE, async (batch) => {
     signal.throwIfAborted();
-    const known = {
-      namespace: `${database}.${name}`,
-      fields: indexes.flatMap(({ key }) => Object.keys(key)),
+    if (!(isWhole &&= performance.now() < endMs)) return;
+    const namespaces = batch.map(({ database, name }) => `${database}.${name}`);
+    const [counted, read] = await Promise.all([count(batch), readFieldsOf(client, namespaces, unlessRefused)]);
+    for (const [namespace, documents] of counted) counts.set(namespace, documents);
+    for (const [namespace, names] of read) fields.set(namespace, names);
+  });
+  const collections = stored.map(({ database, name, indexes }) => {
+    const namespace = `${database}.${name}`;
+    return {
+      namespace,
+      documents: counts.get(namespace) ?? 0,
+      fields: [...new Set([...indexes.flatMap(({ key }) => Object.keys(key)), ...(fields.get(namespace) ?? [])])],
       hasTtl: indexes.some((index) => 'expireAfterSeconds' in index),
     };
-    isWhole &&= performance.now() < endMs;
-    // A time series has no index on `_id`, and is no queue.
-    if (!isWhole || type === 'timeseries') return { ...known, documents: 0 };
-    const collection = client.db(database).collection(name);
-    const reading = Promise.all([collection.estimatedDocumentCount(MONGO_READ_OPTIONS), readFieldNames(collection)]);
-    const [documents, sample] = (await gaps.unlessRefused(`find ${database}`, 'data', reading)) ?? [0, []];
-    return { ...known, documents, fields: [...new Set([...known.fields, ...sample])] };
   });
   return { collections, isWhole };
 }

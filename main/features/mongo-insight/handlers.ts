@@ -27,8 +27,8 @@ export function mongoInsightHandlers({
       readBusiestCollections(fleet.session(profileId), forMs, clock.now(), signal),
     'mongo.pools': ({ profileId }, { signal }) => readConnectionPools(fleet.session(profileId), clock.now(), signal),
     'mongo.indexes': ({ profileId }, { signal }) =>
-      readIndexes(fleet.session(profileId), clock.now(), signal, async () =>
-        readLibraryCollections(await contextOf(profileId, signal)),
+      readIndexes(fleet.session(profileId), clock.now(), signal, async (among) =>
+        readLibraryCollections(await contextOf(profileId, signal), among),
       ),
     'mongo.readTest': ({ profileId }, { signal }) => testReadPreferences(fleet.session(profileId), clock.now(), signal),
     'mongo.setEvents': ({ profileId }, { signal }) =>

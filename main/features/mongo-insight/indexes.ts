@@ -8,6 +8,7 @@ import type { Session } from '../../fleet/session.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 import { withTimeout } from '../../kit/within-time.ts';
+import { aggregateTogether, STATS_TOGETHER } from '../../servers/mongo/collections/aggregate-together.ts';
 import { toMongoError, withMongoErrors } from '../../servers/mongo/errors.ts';
 import type { MongoAccess } from '../../servers/mongo/mongo-access.ts';
 import { findRedundantIndexes } from '../../servers/mongo/queries/ask-planner.ts';
@@ -48,6 +49,8 @@ import { errorWording } from '../../kit/app-error.ts';
 
 const AT_ONCE = 4;
 const MAX_COLLECTIONS = 1_000;
+const INDEX_SIZES = [{ $collStats: { storageStats: {} } }, { $project: { 'storageStats.indexSizes': 1 } }];
+const INDEX_USES = [{ $indexStats: {} }];
 const MAX_ROWS = 5_000;
 /** Thousands of collections take their time. */
 const LONGEST_MS = 60_000;
@@ -68,7 +71,7 @@ export async function readIndexes(
   session: Session,
   atMs: number,
   signal: AbortSignal,
-  libraryCollections: () => Promise<ReadonlySet<string>>,
+  libraryCollections: (among: readonly string[]) => Promise<ReadonlySet<string>>,
   only?: readonly string[],
 ): Promise<IndexList> {
   const { mongo, fleet } = await requireMongoWithState(session);
@@ -80,19 +83,16 @@ export async function readIndexes(
   const asked = await queryEachMongoMember(session, (client) => usesOn(client, namespaces, signal), limits);
   const stopped = asked.answered.length === 0 ? null : await detectStoppedTtlMonitor(mongo.client(), atMs);
   const shardKeys = asked.answered.length === 0 ? new Map() : await shardKeysOf(mongo.client());
+  const sizes = await statsTogether(mongo.client(), asked.answered.length === 0 ? [] : namespaces, INDEX_SIZES);
   // Who may not read the configuration sees no hidden members, and one of them may be the only one that uses an index.
   const unseen = fleet.mongo?.votersUp === null ? [null] : [];
   const readOne = async (namespace: string): Promise<readonly IndexRow[] | null> => {
     const collection = collectionOf(mongo.client(), namespace);
     const specs = await specsOf(collection);
     if (specs === null) return null;
-    const [stats] = await collection
-      .aggregate(
-        [{ $collStats: { storageStats: {} } }, { $project: { 'storageStats.indexSizes': 1 } }],
-        MONGO_INSPECT_READ_OPTIONS,
-      )
-      .toArray()
-      .catch(discardAs('unknown', [])); // the list stands without sizes
+    const [stats] =
+      sizes.get(namespace) ??
+      (await collection.aggregate(INDEX_SIZES, MONGO_INSPECT_READ_OPTIONS).toArray().catch(discardAs('unknown', []))); // the list stands without sizes
     const uses = asked.answered.map(({ answer }) => answer.get(namespace) ?? null);
     const declared = catalogue[namespace] ?? [];
     const [found, redundant] = await withMongoErrors(
@@ -123,7 +123,8 @@ export async function readIndexes(
   const judged = found.flatMap((each) => each ?? []);
   const isSpare = ({ finding }: IndexRow): boolean => finding === 'unused' || finding === 'redundant';
   // A library may need its index only after a crash, and builds it again at its next start.
-  const owned = judged.some(isSpare) ? await libraryCollections() : new Set();
+  const withSpare = judged.filter(isSpare).map(({ namespace }) => namespace);
+  const owned = withSpare.length > 0 ? await libraryCollections(withSpare) : new Set();
   const rows = judged.map((row) =>
     isSpare(row) && owned.has(row.namespace) ? { ...row, finding: null, because: null } : row,
   );
@@ -174,6 +175,13 @@ function collectionOf(client: MongoClient, namespace: string) {
   return client.db(database).collection(name.join('.'));
 }
 
+/** Those that are missing are asked alone. */
+function statsTogether(client: MongoClient, namespaces: readonly string[], pipeline: readonly Document[]) {
+  const collections = namespaces.map((namespace) => collectionOf(client, namespace));
+  const asking = aggregateTogether(collections, pipeline, { ...MONGO_INSPECT_READ_OPTIONS, size: STATS_TOGETHER });
+  return asking.catch(discardAs('tried-again', () => new Map<string, readonly Document[]>()));
+}
+
 type Uses = ReadonlyMap<string, IndexUsageStats>;
 
 /** By namespace, then by index. Null: this member may not be asked. */
@@ -183,14 +191,17 @@ async function usesOn(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Uses | null>> {
   await client.db('admin').command({ ping: 1 }, MONGO_INSPECT_READ_OPTIONS); // a member that is down is waited for once, not for each collection
+  const together = await statsTogether(client, namespaces, INDEX_USES);
   const found = await mapConcurrently(
     namespaces,
     AT_ONCE,
     async (namespace) => {
-      const rows = await collectionOf(client, namespace)
-        .aggregate([{ $indexStats: {} }], MONGO_INSPECT_READ_OPTIONS)
-        .toArray()
-        .catch(discardAs('unknown', null));
+      const rows =
+        together.get(namespace) ??
+        (await collectionOf(client, namespace)
+          .aggregate(INDEX_USES, MONGO_INSPECT_READ_OPTIONS)
+          .toArray()
+          .catch(discardAs('unknown', null)));
       const uses = rows?.map(({ name, accesses }): [string, IndexUsageStats] => [
         String(name),
         { count: bsonToNumber(accesses.ops) ?? 0, sinceMs: (accesses.since as Date).getTime() },

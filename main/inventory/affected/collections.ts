@@ -1,16 +1,15 @@
 // The queues, file buckets and change streams that a change of MongoDB collections reaches.
 
-import { MongoServerError, type Document, type MongoClient } from 'mongodb';
+import type { Document, MongoClient } from 'mongodb';
 import { belongsTogether, type Inventory } from '../../../shared/model/apps/inventory.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import { parseNamespace } from '../../servers/mongo/collections/names.ts';
 import { isRefused, withMongoErrors } from '../../servers/mongo/errors.ts';
-import { mapSideBySide } from '../../servers/mongo/wire/distance.ts';
 import type { ServerContext } from '../../steps/step.ts';
 import { groupCollections, likelyQueuesFirst, type SampledCollection } from '../collection-groups.ts';
 import { readInventory } from '../inventory.ts';
 import { MONGO_READ_OPTIONS } from '../mongo-clients.ts';
-import { readFieldNames, readFieldNamesTogether } from '../mongo.ts';
+import { readFieldsOf } from '../mongo.ts';
 import {
   hasApplications,
   labelOf,
@@ -24,7 +23,6 @@ import { sessionsAndCountersOfCollections } from './sessions-and-counters.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 import { unknownIf } from '../../kit/evidence.ts';
 
-const AT_ONCE = 8;
 const LOOK_EVERY_MS = 250;
 const WATCH_FILES_MS = 1000;
 
@@ -90,7 +88,9 @@ async function sampleChanged(
   );
   for (const placeOf of [(namespace: string) => copies[namespace], (namespace: string) => namespace]) {
     const left = unknown.filter((namespace) => placeOf(namespace) !== undefined && !fields.get(namespace)?.length);
-    const found = await readFieldsOf(client, left.map(placeOf) as string[]);
+    const found = await readFieldsOf(client, left.map(placeOf) as string[], (_, reading) =>
+      reading.catch(unknownIf(isRefused)),
+    );
     for (const namespace of left) fields.set(namespace, found.get(placeOf(namespace)!) ?? []);
   }
   return namespaces.map((namespace) => ({
@@ -98,32 +98,6 @@ async function sampleChanged(
     documents: 0,
     fields: [...(fields.get(namespace) ?? []), ...(known.get(namespace) ?? []).flatMap((each) => each.fields)],
   }));
-}
-
-/** By namespace. One pipeline reads the collections of a database, and they are read one by one if the server refuses it. */
-async function readFieldsOf(
-  client: MongoClient,
-  namespaces: readonly string[],
-): Promise<ReadonlyMap<string, readonly string[]>> {
-  const fields = new Map<string, readonly string[]>();
-  const groups = Map.groupBy(namespaces.map(parseNamespace), ({ database }) => database);
-  const left = await mapSideBySide(client, [...groups], AT_ONCE, async ([database, own]) => {
-    if (own.length === 1) return own;
-    try {
-      const names = own.map(({ name }) => name);
-      for (const [name, found] of await readFieldNamesTogether(client.db(database), names))
-        fields.set(`${database}.${name}`, found);
-      return [];
-    } catch (error) {
-      if (error instanceof MongoServerError) return own;
-      throw error;
-    }
-  });
-  await mapSideBySide(client, left.flat(), AT_ONCE, async ({ database, name }) => {
-    const found = await readFieldNames(client.db(database).collection(name)).catch(unknownIf(isRefused));
-    fields.set(`${database}.${name}`, found ?? []);
-  });
-  return fields;
 }
 
 /** A consumer that was stopped for the change holds nothing open, but the server has counted its change stream. */

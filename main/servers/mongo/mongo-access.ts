@@ -35,8 +35,8 @@ export interface MongoAccess {
   }): Promise<MongoReading>;
   /** Asks the server at each address for its own view, on new connections. A server that does not answer has a view that says why. */
   serverViews(addresses: readonly string[]): Promise<readonly MongoServerView[]>;
-  /** Sizes and indexes of every user collection: slow, asked every 30 s. `in-turn`: the new ones and one more; the others as they were last. */
-  readCollections(which?: 'all' | 'in-turn'): Promise<Readonly<Record<string, MongoCollection>>>;
+  /** Sizes and indexes of every user collection: slow, asked every 30 s. `in-turn`: the new ones and one more; the others as they were last. A list: only those. */
+  readCollections(which?: 'all' | 'in-turn' | readonly string[]): Promise<Readonly<Record<string, MongoCollection>>>;
   /** Reads sizes and indexes of the collections that restores made beside. */
   readRestored(): Promise<readonly MongoCollection[]>;
   /** Those of the commands that the servers offer to nobody. Servers that do not answer withhold nothing, so this never throws. */

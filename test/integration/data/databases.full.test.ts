@@ -114,7 +114,9 @@ test('a database with a time series is only deleted for good, and those of the s
 
 test('the busiest collections are those that applications use, and none that only Marsad reads', async () => {
   const busy = client.db('busy', { writeConcern: { w: set.members.length } });
-  for (const name of ['read', 'written', 'idle']) await busy.collection(name).insertOne({});
+  // So many are measured by one command.
+  const idle = Array.from({ length: 10 }, (_, number) => `idle${number}`);
+  for (const name of ['read', 'written', ...idle]) await busy.collection(name).insertOne({});
   const rows = await waitFor(async () => {
     const measuring = { isOver: false };
     const repeat = async (work: () => Promise<unknown>) => {

@@ -33,9 +33,13 @@ test('a typed read of a whole large key is not sent, and a part of it is', async
 });
 
 test('the edit of one field asks only a few other keys for their type', async () => {
+  await redis.eval(
+    "for i = 0, 675 do redis.call('SET', 'x' .. string.char(97 + i % 26, 97 + i / 26) .. ':1', i) end",
+    0,
+  );
   await desk.run(0, 'shop', 'redis.edit-key', 'key=big', 'element=7', 'value=changed');
   assert.equal(await redis.hget('big', '7'), 'changed');
-  assert.ok((await callsOf('type')) < 1000);
+  assert.ok((await callsOf('type')) < 50);
 });
 
 test('a command about Redis opens no connection to MongoDB, and the other way round', async () => {
@@ -58,12 +62,55 @@ test('a page and a sample of a large collection do not read all of it', async ()
   assert.ok((await examined()) - before < 10_000);
 });
 
-test('a command about MongoDB that shows no sizes measures no collection', async () => {
+const json = async (...words: string[]) => JSON.parse((await desk.marsad([...words, '--json'])).stdout);
+
+test('a sample of many keys asks few of them for their type, and still finds the rare queues', async () => {
+  await redis.eval(
+    `for i = 1, 2028 do redis.call('SET', 'app:' .. string.char(97 + i % 26, 97 + i / 26 % 26, 97 + i / 676), i) end
+     for i = 1, 26 do redis.call('RPUSH', 'app:tasks-' .. string.char(96 + i), i) end
+     for i = 1, 40 do redis.call('XGROUP', 'CREATE', 'events:' .. i, 'workers', '0', 'MKSTREAM') end`,
+    0,
+  );
+  const before = await callsOf('type');
+  const { groups, holds } = await json('applications', '--no-monitor');
+  assert.ok((await callsOf('type')) - before < 5000);
+  // The sample has nine tenths of the names.
+  const queues = groups.flatMap(({ purpose, members }) => (purpose === 'queue' ? members : []));
+  assert.ok(queues.filter((member) => /^app:tasks-.$/.test(member)).length > 13);
+  assert.ok(holds.filter(({ kind }) => kind === 'consumer-group').length > 20);
+  const sessions = groups.find(({ members }) => members[0] === 'session:*');
+  assert.ok(sessions.purpose === 'sessions' && Math.abs(sessions.items - 30_000) < 600);
+});
+
+const many = mongo.db('many');
+for (let number = 0; number < 48; number += 1) await many.collection(`c${number}`).insertOne({ number });
+await many.collection('c7').createIndexes([{ key: { z: 1 } }, { key: { a: 1 }, expireAfterSeconds: 60 }]);
+await many.collection('mail').insertOne({ lockedAt: null, attempts: 0 });
+await many.createCollection('clustered', { clusteredIndex: { key: { _id: 1 }, unique: true } });
+
+test('a command that shows no sizes measures no collection, and a plan only its own', async () => {
   const measured = async () => (await status()).metrics.aggStageCounters.$collStats;
-  for (let number = 0; number < 20; number += 1) await mongo.db('many').createCollection(`c${number}`);
   const before = await measured();
-  await desk.ending(0, ['top']);
+  for (const words of [['top'], ['security'], ['plan', 'mongo.compact', 'collections=many.c1']])
+    await desk.marsad(words);
   assert.ok((await measured()) - before < 20, 'it measures only the oplog');
+});
+
+test('one command reads the sizes, the fields or the use of the indexes of many collections', async () => {
+  async function withFewCommands(...words: string[]) {
+    const sent = async () => (await status()).metrics.commands.aggregate.total;
+    const [before, answer, after] = [await sent(), await json(...words), await sent()];
+    assert.ok(after - before < 50, `${words[0]} sent ${after - before}`);
+    return answer;
+  }
+  const { rows } = await withFewCommands('collections');
+  const rowOf = (name: string) => rows.find(({ namespace }) => namespace === `many.${name}`);
+  assert.deepEqual([rowOf('c7').indexes, rowOf('c7').documents, rowOf('clustered').indexes], [3, 1, 1]);
+  const { groups } = await withFewCommands('applications', '--no-monitor');
+  const mail = groups.find(({ members }) => members[0] === 'many.mail');
+  assert.deepEqual([mail.purpose, mail.items], ['queue', 1]);
+  const index = (await withFewCommands('indexes')).rows.find(({ name }) => name === 'z_1');
+  assert.ok(index.sizeBytes > 0 && index.uses === 0);
 });
 
 test('a typed find of large documents stops early, and says that there are more', async () => {

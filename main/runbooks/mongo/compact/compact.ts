@@ -52,7 +52,7 @@ export const mongoCompactRunbook = defineRunbook({
     const names = [...new Set(typed.split(/[\s,]+/).filter((name) => name !== ''))];
     const collections = names.map(parseNamespace);
     for (const collection of collections) await requireCollection(context, collection);
-    const [reading, sizes] = await Promise.all([mongoReading(context), mongoOf(context).readCollections()]);
+    const [reading, sizes] = await Promise.all([mongoReading(context), mongoOf(context).readCollections(names)]);
     const { members, summary } = reading;
     const isSet = summary.mode === 'replica-set';
     const isPrimary = ({ key }: { readonly key: string }): boolean => isSet && key === summary.primary;

@@ -85,7 +85,7 @@ export const mongoDropIndexRunbook = defineRunbook({
         { name },
         { retryable: false },
       );
-    const sizes = await mongoOf(context).readCollections().catch(discardAs('unknown', null));
+    const sizes = await mongoOf(context).readCollections([typed]).catch(discardAs('unknown', null));
     const sizeBytes = sizes?.[typed]?.indexes.find((each) => each.name === name)?.sizeBytes || null;
     return {
       title: text(`plan.title.${action}`, { name, namespace: typed }),

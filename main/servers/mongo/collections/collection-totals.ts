@@ -1,6 +1,7 @@
 // Figures of two collections that people compare: documents, bytes, options, indexes.
 
-import { type MongoClient, MongoServerError, ObjectId } from 'mongodb';
+import { type AggregateOptions, type MongoClient, MongoServerError, ObjectId } from 'mongodb';
+import { aggregateTogether } from './aggregate-together.ts';
 import { listCollections, storageStatsOf, type ListedCollection, type StorageNamespace } from './list-collections.ts';
 import type { Namespace } from './names.ts';
 import { mapSideBySide } from '../wire/distance.ts';
@@ -29,33 +30,21 @@ const COUNTS_AT_ONCE = 4;
 export async function readDocumentCounts(
   client: MongoClient,
   places: readonly StorageNamespace[],
+  options: Pick<AggregateOptions, 'readPreference' | 'maxTimeMS'> = {},
 ): Promise<ReadonlyMap<string, number>> {
-  type Count = readonly [namespace: string, documents: number];
-  const alone = async ({ database, name, rawData }: StorageNamespace): Promise<Count> => {
-    const { n } = await client.db(database).command({ count: name, ...(rawData && { rawData }) });
-    return [`${database}.${name}`, Number(n)];
-  };
-  const together = async (some: readonly StorageNamespace[]): Promise<readonly Count[]> => {
-    const pipeline = [{ $collStats: { count: {} } }];
-    const stages = [...pipeline, ...some.slice(1).map(({ name: coll }) => ({ $unionWith: { coll, pipeline } }))];
-    const cursor = client
-      .db(some[0]!.database)
-      .collection(some[0]!.name)
-      .aggregate(stages, { batchSize: some.length + 1 });
-    return (await cursor.toArray()).map(({ ns, count }) => [String(ns), Number(count)]);
-  };
-  const groups = [...Map.groupBy(places, ({ database }) => database).values()].flatMap((own) => [
-    ...Map.groupBy(own, (_, index) => Math.floor(index / COUNTED_TOGETHER)).values(),
-  ]);
-  const counts = await mapSideBySide(client, groups, 1, async (some) => {
-    const oneByOne = () => mapSideBySide(client, some, COUNTS_AT_ONCE, alone);
-    if (some.length === 1 || some.some(({ rawData }) => rawData)) return oneByOne();
-    // The pipeline needs the privilege collStats, and fails if one of the collections has just been dropped.
-    return together(some).catch((error: unknown) =>
-      error instanceof MongoServerError ? oneByOne() : Promise.reject(error),
-    );
+  const plain = places.flatMap(({ database, name, rawData }) => (rawData ? [] : client.db(database).collection(name)));
+  // The pipeline needs the privilege collStats, which `count` does not.
+  const together = await aggregateTogether(plain, [{ $collStats: { count: {} } }], {
+    ...options,
+    size: [2, COUNTED_TOGETHER],
   });
-  return new Map(counts.flat());
+  const counts = new Map([...together].map(([namespace, rows]) => [namespace, Number(rows[0]?.['count'] ?? 0)]));
+  const left = places.filter(({ database, name }) => !counts.has(`${database}.${name}`));
+  await mapSideBySide(client, left, COUNTS_AT_ONCE, async ({ database, name, rawData }) => {
+    const { n } = await client.db(database).command({ count: name, ...(rawData && { rawData }) }, options);
+    counts.set(`${database}.${name}`, Number(n));
+  });
+  return counts;
 }
 
 /** Counting stops here. */

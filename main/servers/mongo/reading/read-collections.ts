@@ -4,6 +4,7 @@
 import type { Collection, Document, MongoClient, ReadPreferenceMode } from 'mongodb';
 import type { MongoCollection, MongoSummary } from '../../../../shared/model/mongo.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
+import { aggregateTogether, STATS_TOGETHER } from '../collections/aggregate-together.ts';
 import { isWithheld, isRefused, toMongoError } from '../errors.ts';
 import { restoreIdOfDatabase, readInternalNamespaces, type InternalNamespaces } from '../own-names.ts';
 import { bsonToNumber, subdocumentOf } from './set-status.ts';
@@ -35,19 +36,21 @@ export class CollectionStatsReader {
   }
 
   /** `in-turn`: of those that were measured before, only one is measured again. Each costs the server milliseconds. */
-  async read(which: 'all' | 'in-turn' = 'all'): Promise<Readonly<Record<string, MongoCollection>>> {
+  async read(which: 'all' | 'in-turn' | readonly string[] = 'all'): Promise<Readonly<Record<string, MongoCollection>>> {
     const refused = new Map(which === 'all' ? [] : this.#refused);
     try {
       const collections = await this.#list(refused, (own, name) => !own.hasDatabase(name));
-      const turn = collections.map(({ namespace }) => namespace).sort()[this.#turn++ % collections.length];
-      const rows = await mapConcurrently(collections, AT_ONCE, async (collection) => {
-        const isDue = which === 'all' || collection.namespace === turn;
-        return (
-          (isDue ? undefined : this.#known[collection.namespace]) ??
-          readCollection(collection, refused, this.readPreference)
+      if (typeof which !== 'string')
+        return await this.#measure(
+          collections.filter(({ namespace }) => which.includes(namespace)),
+          refused,
         );
-      });
-      this.#known = Object.fromEntries(rows.flatMap((row) => (row === null ? [] : [[row.namespace, row]])));
+      const turn = collections.map(({ namespace }) => namespace).sort()[this.#turn++ % collections.length];
+      const known = which === 'all' ? {} : this.#known;
+      const isDue = ({ namespace }: Collection): boolean => namespace === turn || known[namespace] === undefined;
+      const fresh = await this.#measure(collections.filter(isDue), refused);
+      const rows = collections.flatMap((each) => (isDue(each) ? fresh : known)[each.namespace] ?? []);
+      this.#known = Object.fromEntries(rows.map((row) => [row.namespace, row]));
       return this.#known;
     } catch (error) {
       throw toMongoError(error, this.#where);
@@ -64,13 +67,30 @@ export class CollectionStatsReader {
         refused,
         (own, name) => own.hasDatabase(name) && restoreIdOfDatabase(name) !== null,
       );
-      const rows = await mapConcurrently(collections, AT_ONCE, (collection) =>
-        readCollection(collection, refused, this.readPreference),
-      );
-      return rows.filter((row) => row !== null);
+      return Object.values(await this.#measure(collections, refused));
     } catch (error) {
       throw toMongoError(error, this.#where);
     }
+  }
+
+  async #measure(
+    collections: readonly Collection[],
+    refused: RefusedCommands,
+  ): Promise<Record<string, MongoCollection>> {
+    const { readPreference } = this;
+    const options = { readPreference, maxTimeMS: TIMEOUT_MS, size: STATS_TOGETHER };
+    const stats = await aggregateTogether(collections, STORAGE_STATS, options);
+    const uses = await aggregateTogether(collections, INDEX_STATS, options);
+    const rows = await mapConcurrently(collections, AT_ONCE, async (collection) => {
+      const [own, used] = [stats.get(collection.namespace)?.[0], uses.get(collection.namespace)];
+      const sizes = own?.['storageStats']?.['indexSizes'] ?? {};
+      // In the order of `listIndexes`. Only that lists the index of a clustered collection.
+      const specs = Object.keys(sizes).map((index) => used?.find(({ name }) => name === index)?.['spec']);
+      return '_id_' in sizes && specs.every(Boolean)
+        ? collectionOf(collection.namespace, specs, own, used!)
+        : readCollection(collection, refused, readPreference);
+    });
+    return Object.fromEntries(rows.flatMap((row) => (row === null ? [] : [[row.namespace, row]])));
   }
 
   async #list(
@@ -100,6 +120,8 @@ export class CollectionStatsReader {
 
 /** The whole reply has hundreds of counters for each index. */
 const READ_STATS = { count: 1, size: 1, storageSize: 1, indexSizes: 1, wiredTiger: { 'block-manager': 1 } };
+const STORAGE_STATS = [{ $collStats: { storageStats: {} } }, { $project: { storageStats: READ_STATS } }];
+const INDEX_STATS = [{ $indexStats: {} }];
 
 /** Null for a collection that was dropped meanwhile. */
 async function readCollection(
@@ -112,28 +134,35 @@ async function readCollection(
   try {
     const [specs, stats, uses] = await Promise.all([
       allowed('listIndexes', refused, () => collection.listIndexes(options).toArray()),
-      allowed('collStats', refused, () =>
-        ask({ $collStats: { storageStats: {} } }, { $project: { storageStats: READ_STATS } }),
-      ),
-      allowed('indexStats', refused, () => ask({ $indexStats: {} })),
+      allowed('collStats', refused, () => ask(...STORAGE_STATS)),
+      allowed('indexStats', refused, () => ask(...INDEX_STATS)),
     ]);
-    const storage = subdocumentOf(stats?.[0] ?? {}, 'storageStats');
-    const sizes = subdocumentOf(storage, 'indexSizes');
-    return {
-      namespace: collection.namespace,
-      documents: bsonToNumber(storage['count']) ?? 0,
-      dataBytes: bsonToNumber(storage['size']) ?? 0,
-      storageBytes: bsonToNumber(storage['storageSize']) ?? 0,
-      reusableBytes: bsonToNumber(
-        subdocumentOf(subdocumentOf(storage, 'wiredTiger'), 'block-manager')['file bytes available for reuse'],
-      ),
-      indexes: (specs ?? []).map((spec) => indexOf(spec, sizes, uses)),
-    };
+    return collectionOf(collection.namespace, specs, stats?.[0], uses);
   } catch (error) {
     if (toMongoError(error, collection.namespace).code !== 'not_found') throw error;
     // A secondary may not have a new collection yet.
     return readPreference === 'primaryPreferred' ? null : readCollection(collection, refused, 'primaryPreferred');
   }
+}
+
+function collectionOf(
+  namespace: string,
+  specs: readonly Document[] | null,
+  stats: Document | undefined,
+  uses: readonly Document[] | null,
+): MongoCollection {
+  const storage = subdocumentOf(stats ?? {}, 'storageStats');
+  const sizes = subdocumentOf(storage, 'indexSizes');
+  return {
+    namespace,
+    documents: bsonToNumber(storage['count']) ?? 0,
+    dataBytes: bsonToNumber(storage['size']) ?? 0,
+    storageBytes: bsonToNumber(storage['storageSize']) ?? 0,
+    reusableBytes: bsonToNumber(
+      subdocumentOf(subdocumentOf(storage, 'wiredTiger'), 'block-manager')['file bytes available for reuse'],
+    ),
+    indexes: (specs ?? []).map((spec) => indexOf(spec, sizes, uses)),
+  };
 }
 
 function indexOf(spec: Document, sizes: Document, uses: readonly Document[] | null): Index {

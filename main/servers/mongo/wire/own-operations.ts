@@ -68,16 +68,26 @@ const collectors = new Set<OwnRead[]>();
 export function noteOwnRead(hello: Document | null, database: string, command: Document): () => void {
   const name = mongoCommandName(command);
   if (!READS_COLLECTION.test(name)) return () => undefined;
-  const stage = mongoCommandName(command['pipeline']?.[0] ?? {});
-  const read: OwnRead = {
+  const pipeline: readonly Document[] = Array.isArray(command['pipeline']) ? command['pipeline'] : [];
+  const stageOf = (stages?: readonly Document[]): string => mongoCommandName(stages?.[0] ?? {});
+  const readOf = (collection: unknown, count: number): OwnRead => ({
     processId: String(hello?.['topologyVersion']?.processId),
-    namespace: `${database}.${command[name === 'getMore' ? 'collection' : name]}`,
+    namespace: `${database}.${collection}`,
     counter: name === 'find' ? 'queries' : name === 'getMore' ? 'getmore' : 'commands',
-    count: Number(hello?.['maxWireVersion']) <= (COUNTED_TWICE[stage] ?? 0) ? 2 : 1,
-  };
-  for (const reads of collectors) reads.push(read);
-  unanswered.add(read);
-  return () => unanswered.delete(read);
+    count,
+  });
+  const timesOf = (stage: string): number => (Number(hello?.['maxWireVersion']) <= (COUNTED_TWICE[stage] ?? 0) ? 2 : 1);
+  const own = [
+    readOf(command[name === 'getMore' ? 'collection' : name], timesOf(stageOf(pipeline))),
+    // Inside `$unionWith`, such a stage counts once less.
+    ...pipeline.flatMap((each) => {
+      const [union, stage] = [each?.['$unionWith'], stageOf(each?.['$unionWith']?.pipeline)];
+      return union?.coll ? readOf(union.coll, stage in COUNTED_TWICE ? timesOf(stage) - 1 : 1) : [];
+    }),
+  ];
+  for (const reads of collectors) reads.push(...own);
+  for (const read of own) unanswered.add(read);
+  return () => own.forEach((read) => unanswered.delete(read));
 }
 
 /** `reads`: all that a server may have counted during the work. It counts a read at its end, so those under way at the start are among them. */

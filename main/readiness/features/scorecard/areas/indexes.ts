@@ -56,7 +56,7 @@ async function allIndexes(context: ScorecardContext): Promise<Indexes> {
     session,
     nowMs,
     signal,
-    () => once(libraryCollections),
+    (among) => libraryCollections(context, among),
     measured.map(({ namespace }) => namespace),
   );
   const refused = list.refused.map((namespace) => pointUnknown(w('refused', { namespace })));

@@ -50,7 +50,10 @@ const validators: ScorecardPoint = {
   async read(context) {
     const { measured, limits, gaps, gapsAmong } = await context.once(largestCollections);
     const all = measured.filter(({ documents }) => documents >= MIN_DOCUMENTS);
-    const owned = all.some((each) => guardOf(each) !== 'refuses') ? await context.once(libraryCollections) : new Set();
+    const owned = await libraryCollections(
+      context,
+      all.some((each) => guardOf(each) !== 'refuses') ? all.map(({ namespace }) => namespace) : [],
+    );
     const large = all.filter(({ namespace }) => !owned.has(namespace));
     if (large.length === 0 && all.length > 0)
       return combineServerVerdicts([pointNotApplicable(w('validators.owned'))], gaps);
@@ -246,7 +249,10 @@ const growth: ScorecardPoint = {
       )
       .filter(({ namespace }) => context.nowMs - lastSuccessfulRunMs(archives, namespace) > ARCHIVED_MS);
     // An archive would take waiting jobs, or a part of each file.
-    const owned = unbounded.length > 0 ? await context.once(libraryCollections) : new Set();
+    const owned = await libraryCollections(
+      context,
+      unbounded.map(({ namespace }) => namespace),
+    );
     const faults = unbounded.flatMap(
       (each) => growthOf(each, lines.get(each.namespace), owned.has(each.namespace)) ?? [],
     );

@@ -8,6 +8,7 @@ import { wordingsOf, type Wording } from '../../../../../shared/text.ts';
 import { AppError } from '../../../../../shared/errors.ts';
 import { errorWordingWithHint, errorPart } from '../../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../../kit/at-once.ts';
+import { aggregateTogether, STATS_TOGETHER } from '../../../../servers/mongo/collections/aggregate-together.ts';
 import { isRefused, withMongoErrors } from '../../../../servers/mongo/errors.ts';
 import { readInternalNamespaces } from '../../../../servers/mongo/own-names.ts';
 import { parseLiveIndex, type LiveIndex } from '../../../../servers/mongo/queries/live-index.ts';
@@ -22,7 +23,10 @@ const w = wordingsOf(en, ar);
 
 const MAX_COLLECTIONS = 200;
 const AT_ONCE = 4;
-const MEASURED_MS = 20_000;
+const STORAGE_STATS = [
+  { $collStats: { storageStats: {} } },
+  { $project: { 'storageStats.count': 1, 'storageStats.size': 1 } },
+];
 
 export interface MeasuredCollection {
   readonly namespace: string;
@@ -58,11 +62,21 @@ export async function largestCollections(context: ScorecardContext): Promise<Mea
   const all = await withMongoErrors(errorPart('server.primary'), () => listAll(context));
   if (all === null) return nothing(w('no-listing'));
   if (all.length === 0) return nothing(w('no-collections'));
-  const chosen = all.length <= MAX_COLLECTIONS ? all : await largestOf(all, context);
-  if (chosen === null) return nothing(w('not-measured', { all: all.length }));
-  const { found, gaps } = await queryEachCollection(context, chosen, measure);
+  const board = all.length <= MAX_COLLECTIONS ? {} : await sizesOf(context);
+  const bytesOf = ({ namespace }: Listed): number => board[namespace]?.dataBytes ?? 0;
+  const chosen = all.toSorted((a, b) => bytesOf(b) - bytesOf(a)).slice(0, MAX_COLLECTIONS);
+  const options = { ...MONGO_INSPECT_READ_OPTIONS, size: STATS_TOGETHER };
+  const stats = await withMongoErrors(errorPart('server.primary'), () =>
+    aggregateTogether(
+      chosen.map(({ collection }) => collection),
+      STORAGE_STATS,
+      options,
+    ),
+  );
+  const { found, gaps } = await queryEachCollection(context, chosen, (each) =>
+    measure(each, stats.get(each.namespace)),
+  );
   const limits = chosen.length === all.length ? [] : [w('largest-only', { looked: chosen.length, all: all.length })];
-  const board = context.session.fleet.get().state.mongoCollections;
   const leftOut = all.filter((each) => !chosen.includes(each)).map(({ namespace }) => board[namespace]);
   return {
     measured: found.toSorted((a, b) => b.dataBytes - a.dataBytes),
@@ -123,25 +137,15 @@ async function listAll({ session, signal }: ScorecardContext): Promise<readonly 
   return (await mapConcurrently(names, AT_ONCE, listOne, signal)).flat();
 }
 
-/** By the sizes that the board has. A console that has just connected is measuring them: that is waited for, not done twice. Null: it takes too long. */
-async function largestOf(
-  all: readonly Listed[],
-  { fleet, session, signal }: ScorecardContext,
-): Promise<readonly Listed[] | null> {
-  const endsMs = performance.now() + MEASURED_MS;
-  let sizes = fleet.mongoCollections;
-  while (Object.keys(sizes).length === 0) {
-    if (performance.now() > endsMs || signal.aborted) return null;
-    sizes = (await session.reading()).mongoCollections;
-  }
-  const bytesOf = ({ namespace }: Listed): number => sizes[namespace]?.dataBytes ?? 0;
-  return all.toSorted((a, b) => bytesOf(b) - bytesOf(a)).slice(0, MAX_COLLECTIONS);
+/** The board of a command has none, nor that of a console that has just connected. */
+async function sizesOf({ session }: ScorecardContext): Promise<Readonly<Record<string, MongoCollection>>> {
+  const sizes = session.fleet.get().state.mongoCollections;
+  return Object.keys(sizes).length > 0 ? sizes : session.mongo!.readCollections('in-turn');
 }
 
-async function measure(listed: Listed): Promise<MeasuredCollection> {
-  const [stats = {}] = await listed.collection
-    .aggregate([{ $collStats: { storageStats: {} } }], MONGO_INSPECT_READ_OPTIONS)
-    .toArray();
+async function measure(listed: Listed, known: readonly Document[] | undefined): Promise<MeasuredCollection> {
+  const [stats = {}] =
+    known ?? (await listed.collection.aggregate(STORAGE_STATS, MONGO_INSPECT_READ_OPTIONS).toArray());
   const storage = subdocumentOf(stats, 'storageStats');
   return {
     ...listed,
@@ -151,10 +155,9 @@ async function measure(listed: Listed): Promise<MeasuredCollection> {
   };
 }
 
-export async function libraryCollections({
-  engine,
-  profileId,
-  signal,
-}: ScorecardContext): Promise<ReadonlySet<string>> {
-  return readLibraryCollections(await engine.contextOf(profileId, signal));
+export async function libraryCollections(
+  { engine, profileId, signal }: ScorecardContext,
+  among: readonly string[],
+): Promise<ReadonlySet<string>> {
+  return among.length === 0 ? new Set() : readLibraryCollections(await engine.contextOf(profileId, signal), among);
 }
