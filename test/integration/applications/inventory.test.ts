@@ -154,6 +154,8 @@ test('a watch shows who uses which data, and leaves the profiler as it was', asy
     ]);
   await use();
   assert.deepEqual(await map(), { 'cart:*': '', 'shop.orders': '', 'shop.invoices': '' });
+  const first = await app.call('applications.read', { profileId, withData: false });
+  assert.deepEqual([first.groups, first.applications.some(({ name }) => name === 'billing')], [[], true]);
 
   const traffic = setInterval(() => void use().catch(() => {}), 50);
   t.after(() => (clearInterval(traffic), redis.disconnect(), Promise.all([checkout.close(), billing.close()])));
