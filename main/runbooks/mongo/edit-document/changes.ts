@@ -2,7 +2,7 @@
 
 import { appError } from '../../../kit/app-error.ts';
 import {
-  decodeDocument,
+  decodeFieldsAt,
   toBsonElement,
   isSameBsonElement,
   rawBsonValue,
@@ -26,18 +26,18 @@ export interface DocumentEdit {
 }
 
 export function documentEditFromFields(stored: Buffer, typedSet: string, typedUnset: string): DocumentEdit {
-  const document = decodeDocument(stored);
+  const [fields, removed] = [parseDocumentFields(typedSet, 'set', { isData: true }), typedUnset.split(/[\s,]+/)];
+  const document = decodeFieldsAt(stored, [...fields.map(({ name }) => name), ...removed]);
   const elementAt = (path: string): BsonElement | undefined => {
     const value = valueAtFieldPath(document, path);
     return value === undefined ? undefined : toBsonElement(value);
   };
-  const set = parseDocumentFields(typedSet, 'set', { isData: true }).map((field) => {
+  const set = fields.map((field) => {
     const before = elementAt(field.name);
     const value = keepBsonNumberType(before?.type, field);
     return { path: field.name, before, after: toBsonElement(value), shown: field.volatile ?? formatMongosh(value) };
   });
-  const unset = typedUnset
-    .split(/[\s,]+/)
+  const unset = removed
     .map((path) => ({ path, before: elementAt(path), after: undefined, shown: undefined }))
     .filter(({ path, before }) => path !== '' && before);
   // Of a list, MongoDB would leave null in the place.

@@ -6,7 +6,7 @@ import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import {
   BSONType,
-  decodeDocument,
+  decodeFieldsAt,
   documentFromEntries,
   toBsonElement,
   parseBsonElements,
@@ -181,13 +181,14 @@ async function isWritten(context: StepContext, data: EditData): Promise<boolean>
   const stored = await findDocumentById(context, data, documentFromBase64(data.id)['_id']);
   if (stored === null) return false;
   if (data.replacement) return stored.toString('base64') === data.replacement;
-  const document = decodeDocument(stored);
+  const set = documentEntries(documentFromBase64(data.set));
+  const document = decodeFieldsAt(stored, [...set.map(([path]) => path), ...data.unset]);
   const holds = (path: string, value: unknown): boolean => {
     const present = valueAtFieldPath(document, path);
     return present !== undefined && isSameBsonElement(toBsonElement(present), toBsonElement(value));
   };
   return (
-    documentEntries(documentFromBase64(data.set)).every(([path, value]) => holds(path, value)) &&
+    set.every(([path, value]) => holds(path, value)) &&
     data.unset.every((path) => valueAtFieldPath(document, path) === undefined)
   );
 }

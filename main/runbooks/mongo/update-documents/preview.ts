@@ -5,15 +5,13 @@ import { MongoServerError, type Document } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import {
-  decodeBsonElement,
   decodeDocument,
-  documentFromEntries,
+  decodeFieldsAt,
   documentFromBase64,
   rawBsonDocument,
   documentEntries,
   getDocumentField,
   isDocument,
-  parseBsonElements,
   rawBsonValue,
   valueAtFieldPath,
 } from '../../../servers/mongo/values/documents.ts';
@@ -147,10 +145,10 @@ export async function previewOperatorUpdate(
   typed: readonly Operation[],
   compute: RunPipelineOnDocument,
 ): Promise<DocumentUpdatePreview> {
-  // The other fields may be megabytes.
-  const named = new Set(typed.map(({ path }) => path.split('.')[0]));
-  const fields = parseBsonElements(bytes).filter(([name]) => named.has(name));
-  const document = documentFromEntries(fields.map(([name, element]) => [name, decodeBsonElement(element)]));
+  const document = decodeFieldsAt(
+    bytes,
+    typed.map(({ path }) => path),
+  );
   const operations = plainOperations(document, typed);
   const expressions = operations.map((each, index) => [
     `v${index}`,

@@ -60,6 +60,13 @@ export function decodeDocumentStart(bytes: Buffer, items: number): Document {
   return documentFromEntries(parseBsonElements(bytes).map(([name, each]) => [name, decodeBsonElement(each, items)]));
 }
 
+/** Only the top-level fields in which these paths lie. The others may be megabytes. */
+export function decodeFieldsAt(bytes: Buffer, paths: readonly string[]): Document {
+  const names = new Set(paths.map((path) => path.split('.')[0]));
+  const fields = parseBsonElements(bytes).filter(([name]) => names.has(name));
+  return documentFromEntries(fields.map(([name, element]) => [name, decodeBsonElement(element)]));
+}
+
 /** For plan data and journals, which are JSON. */
 export const documentToBase64 = (document: Document): string => encodeDocument(document).toString('base64');
 
