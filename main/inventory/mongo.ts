@@ -6,12 +6,11 @@ import type { DataGroup, ObservedUse } from '../../shared/model/apps/inventory.t
 import type { MongoMember } from '../../shared/model/mongo.ts';
 import { queryEachServer } from '../kit/few-at-a-time.ts';
 import { aggregateTogether } from '../servers/mongo/collections/aggregate-together.ts';
-import { readDocumentCounts } from '../servers/mongo/collections/collection-totals.ts';
+import { DOCUMENT_COUNT } from '../servers/mongo/collections/collection-totals.ts';
 import {
   listCollections,
   listUserDatabases,
   userCollectionFilter,
-  type ListedCollection,
 } from '../servers/mongo/collections/list-collections.ts';
 import { parseNamespace } from '../servers/mongo/collections/names.ts';
 import { isRefused, withMongoErrors } from '../servers/mongo/errors.ts';
@@ -50,17 +49,20 @@ export async function readFieldsOf(
   namespaces: readonly string[],
   unlessRefused: (database: string, reading: Promise<readonly string[]>) => Promise<readonly string[] | null>,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  const all = namespaces.map(parseNamespace).map(({ database, name }) => client.db(database).collection(name));
-  const together = await aggregateTogether(all, FIELD_NAMES, { ...MONGO_READ_OPTIONS, size: [2, READ_TOGETHER] });
+  const together = await aggregateTogether(client, namespaces, FIELD_NAMES, {
+    ...MONGO_READ_OPTIONS,
+    size: [2, READ_TOGETHER],
+  });
   const fields = new Map<string, readonly string[]>();
   for (const [namespace, rows] of together)
     fields.set(
       namespace,
       rows.flatMap(({ names }) => names),
     );
-  const left = all.filter(({ namespace }) => !together.has(namespace));
-  await mapSideBySide(client, left, 2 * AT_ONCE, async (collection) => {
-    fields.set(collection.namespace, (await unlessRefused(collection.dbName, readFieldNames(collection))) ?? []);
+  const left = namespaces.filter((namespace) => !together.has(namespace));
+  await mapSideBySide(client, left, 2 * AT_ONCE, async (namespace) => {
+    const { database, name } = parseNamespace(namespace);
+    fields.set(namespace, (await unlessRefused(database, readFieldNames(client.db(database).collection(name)))) ?? []);
   });
   return fields;
 }
@@ -137,20 +139,23 @@ async function sampleCollections(
   const batches = Map.groupBy(plain, ({ database }, index) => `${database}.${Math.floor(index / READ_TOGETHER)}`);
   const unlessRefused = <Reply>(database: string, reading: Promise<Reply>) =>
     gaps.unlessRefused(`find ${database}`, 'data', reading);
-  async function count(some: readonly ListedCollection[]): Promise<readonly (readonly [string, number])[]> {
-    const counted = await unlessRefused(some[0]!.database, readDocumentCounts(client, some, MONGO_READ_OPTIONS));
-    if (counted !== null || some.length === 1) return [...(counted ?? [])];
-    // A user may be allowed to read only some of them.
-    return (await mapSideBySide(client, some, AT_ONCE, (each) => count([each]))).flat();
-  }
   const [counts, fields] = [new Map<string, number>(), new Map<string, readonly string[]>()];
   let isWhole = true;
   await mapSideBySide(client, [...batches.values()], AT_ONCE, async (batch) => {
     signal.throwIfAborted();
     if (!(isWhole &&= performance.now() < endMs)) return;
     const namespaces = batch.map(({ database, name }) => `${database}.${name}`);
-    const [counted, read] = await Promise.all([count(batch), readFieldsOf(client, namespaces, unlessRefused)]);
-    for (const [namespace, documents] of counted) counts.set(namespace, documents);
+    const [counted, read] = await Promise.all([
+      aggregateTogether(client, namespaces, DOCUMENT_COUNT, { ...MONGO_READ_OPTIONS, size: [2, READ_TOGETHER] }),
+      readFieldsOf(client, namespaces, unlessRefused),
+    ]);
+    await mapSideBySide(client, batch, AT_ONCE, async ({ database, name }) => {
+      const collection = client.db(database).collection(name);
+      const documents =
+        counted.get(collection.namespace)?.[0]?.['count'] ??
+        (await unlessRefused(database, collection.estimatedDocumentCount(MONGO_READ_OPTIONS)));
+      counts.set(collection.namespace, Number(documents));
+    });
     for (const [namespace, names] of read) fields.set(namespace, names);
   });
   const collections = stored.map(({ database, name, indexes }) => {

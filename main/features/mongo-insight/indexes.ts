@@ -177,8 +177,10 @@ function collectionOf(client: MongoClient, namespace: string) {
 
 /** Those that are missing are asked alone. */
 function statsTogether(client: MongoClient, namespaces: readonly string[], pipeline: readonly Document[]) {
-  const collections = namespaces.map((namespace) => collectionOf(client, namespace));
-  const asking = aggregateTogether(collections, pipeline, { ...MONGO_INSPECT_READ_OPTIONS, size: STATS_TOGETHER });
+  const asking = aggregateTogether(client, namespaces, pipeline, {
+    ...MONGO_INSPECT_READ_OPTIONS,
+    size: STATS_TOGETHER,
+  });
   return asking.catch(discardAs('tried-again', () => new Map<string, readonly Document[]>()));
 }
 

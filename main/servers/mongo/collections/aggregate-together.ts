@@ -1,8 +1,9 @@
 // Runs one pipeline on many collections with few commands. What the server will not answer that way is left to the caller, which asks each
 // collection alone and so learns which one was refused or dropped.
 
-import { MongoServerError, type AggregateOptions, type Collection, type Document } from 'mongodb';
+import { MongoServerError, type AggregateOptions, type Document, type MongoClient } from 'mongodb';
 import { mapSideBySide } from '../wire/distance.ts';
+import { parseNamespace } from './names.ts';
 
 export interface Together extends AggregateOptions {
   /** How many collections one command asks. */
@@ -16,22 +17,23 @@ const MAX_ROWS = 10_000;
 
 /** The rows by namespace. */
 export async function aggregateTogether(
-  collections: readonly Collection[],
+  client: MongoClient,
+  namespaces: readonly string[],
   pipeline: readonly Document[],
   { size: [least, most], ...options }: Together,
 ): Promise<ReadonlyMap<string, readonly Document[]>> {
-  const batches = [...Map.groupBy(collections, ({ dbName }) => dbName).values()]
+  const batches = [...Map.groupBy(namespaces.map(parseNamespace), ({ database }) => database).values()]
     .flatMap((own) => [...Map.groupBy(own, (_, index) => Math.floor(index / most)).values()])
     .filter(({ length }) => length >= least);
-  if (batches.length === 0) return new Map();
   const stagesOf = (name: string): Document[] => [...pipeline, { $addFields: { of: { $literal: name } } }];
-  const found = await mapSideBySide(collections[0]!.db.client, batches, AT_ONCE, async (batch) => {
-    const [first = '', ...others] = batch.map(({ collectionName }) => collectionName);
+  const found = await mapSideBySide(client, batches, AT_ONCE, async (batch) => {
+    const [first = '', ...others] = batch.map(({ name }) => name);
     const stages = [...stagesOf(first), ...others.map((coll) => ({ $unionWith: { coll, pipeline: stagesOf(coll) } }))];
     try {
-      const rows = await batch[0]!.aggregate(stages, { batchSize: MAX_ROWS, ...options }).toArray();
+      const collection = client.db(batch[0]!.database).collection(first);
+      const rows = await collection.aggregate(stages, { batchSize: MAX_ROWS, ...options }).toArray();
       const byName = Map.groupBy(rows, ({ of }) => of);
-      return batch.map(({ namespace, collectionName }) => [namespace, byName.get(collectionName) ?? []] as const);
+      return batch.map(({ database, name }) => [`${database}.${name}`, byName.get(name) ?? []] as const);
     } catch (error) {
       if (error instanceof MongoServerError) return [];
       throw error;

@@ -1,6 +1,6 @@
 // Figures of two collections that people compare: documents, bytes, options, indexes.
 
-import { type AggregateOptions, type MongoClient, MongoServerError, ObjectId } from 'mongodb';
+import { type MongoClient, MongoServerError, ObjectId } from 'mongodb';
 import { aggregateTogether } from './aggregate-together.ts';
 import { listCollections, storageStatsOf, type ListedCollection, type StorageNamespace } from './list-collections.ts';
 import type { Namespace } from './names.ts';
@@ -25,23 +25,20 @@ export async function readCollectionTotals(client: MongoClient, place: Namespace
 /** A pipeline may have 1,000 stages. */
 const COUNTED_TOGETHER = 250;
 const COUNTS_AT_ONCE = 4;
+export const DOCUMENT_COUNT = [{ $collStats: { count: {} } }];
 
 /** The server's own counters of documents, by namespace. One pipeline asks for many collections of a database. */
 export async function readDocumentCounts(
   client: MongoClient,
   places: readonly StorageNamespace[],
-  options: Pick<AggregateOptions, 'readPreference' | 'maxTimeMS'> = {},
 ): Promise<ReadonlyMap<string, number>> {
-  const plain = places.flatMap(({ database, name, rawData }) => (rawData ? [] : client.db(database).collection(name)));
+  const plain = places.flatMap(({ database, name, rawData }) => (rawData ? [] : `${database}.${name}`));
   // The pipeline needs the privilege collStats, which `count` does not.
-  const together = await aggregateTogether(plain, [{ $collStats: { count: {} } }], {
-    ...options,
-    size: [2, COUNTED_TOGETHER],
-  });
+  const together = await aggregateTogether(client, plain, DOCUMENT_COUNT, { size: [2, COUNTED_TOGETHER] });
   const counts = new Map([...together].map(([namespace, rows]) => [namespace, Number(rows[0]?.['count'] ?? 0)]));
   const left = places.filter(({ database, name }) => !counts.has(`${database}.${name}`));
   await mapSideBySide(client, left, COUNTS_AT_ONCE, async ({ database, name, rawData }) => {
-    const { n } = await client.db(database).command({ count: name, ...(rawData && { rawData }) }, options);
+    const { n } = await client.db(database).command({ count: name, ...(rawData && { rawData }) });
     counts.set(`${database}.${name}`, Number(n));
   });
   return counts;

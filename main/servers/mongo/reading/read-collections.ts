@@ -79,8 +79,9 @@ export class CollectionStatsReader {
   ): Promise<Record<string, MongoCollection>> {
     const { readPreference } = this;
     const options = { readPreference, maxTimeMS: TIMEOUT_MS, size: STATS_TOGETHER };
-    const stats = await aggregateTogether(collections, STORAGE_STATS, options);
-    const uses = await aggregateTogether(collections, INDEX_STATS, options);
+    const [client, namespaces] = [this.#client(), collections.map(({ namespace }) => namespace)];
+    const stats = await aggregateTogether(client, namespaces, STORAGE_STATS, options);
+    const uses = await aggregateTogether(client, namespaces, INDEX_STATS, options);
     const rows = await mapConcurrently(collections, AT_ONCE, async (collection) => {
       const [own, used] = [stats.get(collection.namespace)?.[0], uses.get(collection.namespace)];
       const sizes = own?.['storageStats']?.['indexSizes'] ?? {};

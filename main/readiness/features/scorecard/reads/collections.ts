@@ -68,7 +68,8 @@ export async function largestCollections(context: ScorecardContext): Promise<Mea
   const options = { ...MONGO_INSPECT_READ_OPTIONS, size: STATS_TOGETHER };
   const stats = await withMongoErrors(errorPart('server.primary'), () =>
     aggregateTogether(
-      chosen.map(({ collection }) => collection),
+      chosen[0]!.collection.db.client,
+      chosen.map(({ namespace }) => namespace),
       STORAGE_STATS,
       options,
     ),
