@@ -41,3 +41,13 @@ export function useAnswer<Data>(about: string, ask: (signal: AbortSignal) => Pro
     ask: () => setRound((before) => before + 1),
   };
 }
+
+/** For an answer that takes seconds on large data. A quicker one, asked with `isFirstLook`, is shown until it is here. */
+export function useAnswerWithFirstLook<Data>(
+  about: string,
+  ask: (isFirstLook: boolean, signal: AbortSignal) => Promise<Data>,
+): Answer<Data> {
+  const first = useAnswer(about, (signal) => ask(true, signal));
+  const whole = useAnswer(about, (signal) => ask(false, signal));
+  return { ...whole, data: whole.data ?? (whole.error ? undefined : first.data) };
+}

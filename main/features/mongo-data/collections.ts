@@ -16,10 +16,13 @@ import { buildRankedList } from '../server-lists.ts';
 
 const MAX_ROWS = 5_000;
 
-export async function readCollections(session: Session, atMs: number): Promise<CollectionList> {
+export async function readCollections(session: Session, atMs: number, isFirstLook: boolean): Promise<CollectionList> {
   const { mongo } = await requireMongoWithState(session);
   const then = await backedUp(session, atMs);
-  const all = [...Object.values(await mongo.readCollections()), ...(await mongo.readRestored())];
+  const all = [
+    ...Object.values(await mongo.readCollections(isFirstLook ? 'in-turn' : 'all')),
+    ...(await mongo.readRestored()),
+  ];
   const rows = all.map(({ indexes, ...collection }): CollectionRow => ({
     ...collection,
     meanBytes: collection.documents === 0 ? null : collection.dataBytes / collection.documents,

@@ -41,7 +41,8 @@ export function mongoDataHandlers({
     'mongo.vocabulary': ({ profileId, database }) => readMongoshVocabulary(fleet.session(profileId), database),
     'mongo.askMore': ({ cursorId }, { signal }) => nextPage(cursorId, signal),
     'mongo.askClose': ({ cursorId }) => replies.close(cursorId).then(() => null),
-    'mongo.collections': ({ profileId }) => readCollections(fleet.session(profileId), clock.now()),
+    'mongo.collections': ({ profileId, isFirstLook }) =>
+      readCollections(fleet.session(profileId), clock.now(), isFirstLook),
     'mongo.documents': ({ profileId, ...query }, { signal }) =>
       readDocuments(fleet.session(profileId), { profileId, ...query }, clock.now(), signal),
     'mongo.export'(query) {

@@ -26,9 +26,13 @@ export function mongoInsightHandlers({
     'mongo.top': ({ profileId, forMs }, { signal }) =>
       readBusiestCollections(fleet.session(profileId), forMs, clock.now(), signal),
     'mongo.pools': ({ profileId }, { signal }) => readConnectionPools(fleet.session(profileId), clock.now(), signal),
-    'mongo.indexes': ({ profileId }, { signal }) =>
-      readIndexes(fleet.session(profileId), clock.now(), signal, async (among) =>
-        readLibraryCollections(await contextOf(profileId, signal), among),
+    'mongo.indexes': ({ profileId, isFirstLook }, { signal }) =>
+      readIndexes(
+        fleet.session(profileId),
+        clock.now(),
+        signal,
+        async (among) => readLibraryCollections(await contextOf(profileId, signal), among),
+        { isFirstLook },
       ),
     'mongo.readTest': ({ profileId }, { signal }) => testReadPreferences(fleet.session(profileId), clock.now(), signal),
     'mongo.setEvents': ({ profileId }, { signal }) =>

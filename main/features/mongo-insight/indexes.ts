@@ -48,6 +48,7 @@ import type { Wording } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
 
 const AT_ONCE = 4;
+const FIRST_COLLECTIONS = 25;
 const MAX_COLLECTIONS = 1_000;
 const INDEX_SIZES = [{ $collStats: { storageStats: {} } }, { $project: { 'storageStats.indexSizes': 1 } }];
 const INDEX_USES = [{ $indexStats: {} }];
@@ -72,13 +73,13 @@ export async function readIndexes(
   atMs: number,
   signal: AbortSignal,
   libraryCollections: (among: readonly string[]) => Promise<ReadonlySet<string>>,
-  only?: readonly string[],
+  { only, isFirstLook }: { readonly only?: readonly string[]; readonly isFirstLook?: boolean },
 ): Promise<IndexList> {
   const { mongo, fleet } = await requireMongoWithState(session);
   const { catalogue, fault } = declaredOf(session);
   const known = Object.keys(fleet.mongoCollections);
   const all = [...new Set([...(only ?? (await listCollections(mongo, known))), ...Object.keys(catalogue)])];
-  const namespaces = all.slice(0, MAX_COLLECTIONS);
+  const namespaces = all.slice(0, isFirstLook ? FIRST_COLLECTIONS : MAX_COLLECTIONS);
   const limits = { signal, timeoutMs: LONGEST_MS };
   const asked = await queryEachMongoMember(session, (client) => usesOn(client, namespaces, signal), limits);
   const stopped = asked.answered.length === 0 ? null : await detectStoppedTtlMonitor(mongo.client(), atMs);

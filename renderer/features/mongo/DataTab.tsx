@@ -16,7 +16,7 @@ import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
 import { updateRouteParams, href, useRoute } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
-import { useAnswer } from '../../rpc/use-answer.ts';
+import { useAnswer, useAnswerWithFirstLook } from '../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { MultiServerListPanel } from '../../views/MultiServerListPanel.tsx';
 import { ViewTable } from '../../views/ViewTable.tsx';
@@ -48,7 +48,9 @@ function Collections() {
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();
-  const answer = useAnswer(profileId, (signal) => call('mongo.collections', { profileId }, { signal }));
+  const answer = useAnswerWithFirstLook(profileId, (isFirstLook, signal) =>
+    call('mongo.collections', { profileId, isFirstLook }, { signal }),
+  );
   const [isImporting, setIsImporting] = useState(false);
   const { only } = useRoute().parameters;
   const isListed = ({ namespace }: { readonly namespace: string }): boolean =>

@@ -9,7 +9,7 @@ import { CheckboxField, SearchBox } from '../../components/Field.tsx';
 import { EmptyState } from '../../components/States.tsx';
 import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
-import { useAnswer } from '../../rpc/use-answer.ts';
+import { useAnswerWithFirstLook } from '../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { MultiServerListPanel } from '../../views/MultiServerListPanel.tsx';
 import { useViewWords } from '../../views/view-words.ts';
@@ -23,7 +23,9 @@ export function IndexesTab() {
   const profileId = useShownProfileId();
   const [search, setSearch] = useState('');
   const [isOdd, setIsOdd] = useState(false);
-  const answer = useAnswer(profileId, (signal) => call('mongo.indexes', { profileId }, { signal }));
+  const answer = useAnswerWithFirstLook(profileId, (isFirstLook, signal) =>
+    call('mongo.indexes', { profileId, isFirstLook }, { signal }),
+  );
   const { data } = answer;
   const rows = (data?.rows ?? []).filter(
     ({ namespace, keys, name, finding }) =>

@@ -322,7 +322,11 @@ export const mongoDataContract = {
   ),
   'mongo.askMore': defineRpcCall<MongoCommandPage>()('read', OnCursor),
   'mongo.askClose': defineRpcCall<null>()('read', OnCursor),
-  'mongo.collections': defineRpcCall<CollectionList>()('read', ProfileIdInput),
+  /** A first look has the sizes that were measured last. */
+  'mongo.collections': defineRpcCall<CollectionList>()(
+    'read',
+    ProfileIdInput.extend({ isFirstLook: z.boolean().default(false) }),
+  ),
   'mongo.documents': defineRpcCall<DocumentPage>()('read', DocumentQuery),
   'mongo.export': defineRpcCall<z.infer<typeof OnExport>>()('read', ExportQuery),
   /** Null after the last chunk. */

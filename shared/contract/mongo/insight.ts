@@ -232,7 +232,11 @@ export const mongoInsightContract = {
   ),
   'mongo.operations': defineRpcCall<MultiServerList<RunningOperationRow>>()('read', ProfileIdInput),
   'mongo.pools': defineRpcCall<MultiServerList<ConnectionPoolRow>>()('read', ProfileIdInput),
-  'mongo.indexes': defineRpcCall<IndexList>()('read', ProfileIdInput),
+  /** A first look has only a few collections, and says how many it leaves out. */
+  'mongo.indexes': defineRpcCall<IndexList>()(
+    'read',
+    ProfileIdInput.extend({ isFirstLook: z.boolean().default(false) }),
+  ),
   'mongo.readTest': defineRpcCall<ReadPreferenceTest>()('read', ProfileIdInput),
   'mongo.setEvents': defineRpcCall<ReplicaSetEventList>()('read', ProfileIdInput),
 };

@@ -52,13 +52,9 @@ interface Indexes {
 async function allIndexes(context: ScorecardContext): Promise<Indexes> {
   const { session, nowMs, signal, once } = context;
   const { measured, gapsAmong, gaps } = await once(largestCollections);
-  const list = await readIndexes(
-    session,
-    nowMs,
-    signal,
-    (among) => libraryCollections(context, among),
-    measured.map(({ namespace }) => namespace),
-  );
+  const list = await readIndexes(session, nowMs, signal, (among) => libraryCollections(context, among), {
+    only: measured.map(({ namespace }) => namespace),
+  });
   const refused = list.refused.map((namespace) => pointUnknown(w('refused', { namespace })));
   // A member that is down has the same indexes as the others. Only its counters are missed.
   const silent = list.unread.length === list.nodes ? unreadServerVerdicts(list.unread) : [];
