@@ -36,7 +36,7 @@ import { readQueryPlan, openCursor, parseMongoQuery, type ParsedMongoQuery } fro
 
 const COUNT_MS = 3_000;
 /** A larger collection is counted by its metadata, which is exact except after a crash of the server. */
-const MOST_COUNTED = 100_000;
+const MOST_COUNTED = { documents: 100_000, bytes: 64 * 1024 * 1024 };
 const OTHER_TYPES_MS = 1_000;
 /** A page ends where it weighs so much, however few documents it has. */
 const PAGE_BYTES = 4 * 1024 * 1024;
@@ -84,7 +84,7 @@ export async function readDocuments(
     if (documents.length === 0) await requireCollectionExists(collection);
     const isLastPage = !hasMore && (documents.length > 0 || skip === 0);
     const [count, plan] = await Promise.all([
-      isLastPage ? skip + documents.length : countOf(query, counting, signal),
+      isLastPage ? skip + documents.length : countOf(query, counting, bytes / documents.length, signal),
       planOf(query, signal),
     ]);
     // It only explains an empty result, so the page does without it when the server is slow or refuses.
@@ -136,13 +136,14 @@ function treeOf(document: Buffer): readonly DocumentFieldNode[] {
 async function countOf(
   { collection, filter, stages, options: ofQuery }: ParsedMongoQuery,
   counting: 'exact' | 'quick',
+  meanBytes: number,
   signal: AbortSignal,
 ): Promise<number | null> {
   if (stages !== null || (counting === 'quick' && documentEntries(filter).length > 0)) return null;
   const options = { ...MONGO_INSPECT_READ_OPTIONS, maxTimeMS: COUNT_MS, signal };
   return queryOrNullOnTimeout({ database: collection.dbName, collection: collection.collectionName }, async () => {
     const all = documentEntries(filter).length === 0 ? await collection.estimatedDocumentCount(options) : 0;
-    return counting === 'quick' || all > MOST_COUNTED
+    return counting === 'quick' || all > MOST_COUNTED.documents || all * meanBytes > MOST_COUNTED.bytes
       ? all
       : collection.countDocuments(filter, { ...options, ...ofQuery });
   });

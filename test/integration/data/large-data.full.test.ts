@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startConsole } from '../../fixtures/console.ts';
 import { mongoOf, redisOf } from '../../fixtures/data/move.ts';
 import { commandLineWith } from '../../fixtures/data/two-sides.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -111,6 +112,27 @@ test('one command reads the sizes, the fields or the use of the indexes of many 
   assert.deepEqual([mail.purpose, mail.items], ['queue', 1]);
   const index = (await withFewCommands('indexes')).rows.find(({ name }) => name === 'z_1');
   assert.ok(index.sizeBytes > 0 && index.uses === 0);
+});
+
+test('a page of few but large documents does not read all of them', async () => {
+  const examined = async () => (await status()).metrics.queryExecutor.scannedObjects;
+  const filled = [{ $unwind: '$_id' }, { $set: { text: 'x'.repeat(200_000) } }, { $out: 'pages' }];
+  await many.aggregate([{ $documents: [{ _id: { $range: [0, 400] } }] }, ...filled]).toArray();
+  const before = await examined();
+  assert.equal((await json('documents', 'many.pages')).count, 400);
+  assert.ok((await examined()) - before < 100);
+});
+
+test('a first look at the indexes says what it leaves out, and one at the collections lists all', async () => {
+  const { app, profileId } = await startConsole({
+    lifetime: servers.lifetime,
+    folder: await servers.newFolder('console'),
+    mongo: set,
+  });
+  const { rows } = await app.call('mongo.collections', { profileId });
+  assert.equal((await app.call('mongo.indexes', { profileId, isFirstLook: true })).leftOut, rows.length - 25);
+  const first = await app.call('mongo.collections', { profileId, isFirstLook: true });
+  assert.equal(first.rows.length, rows.length);
 });
 
 test('a typed find of large documents stops early, and says that there are more', async () => {
