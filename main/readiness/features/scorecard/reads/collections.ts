@@ -8,7 +8,6 @@ import { wordingsOf, type Wording } from '../../../../../shared/text.ts';
 import { AppError } from '../../../../../shared/errors.ts';
 import { errorWordingWithHint, errorPart } from '../../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../../kit/at-once.ts';
-import { aggregateTogether, STATS_TOGETHER } from '../../../../servers/mongo/collections/aggregate-together.ts';
 import { isRefused, withMongoErrors } from '../../../../servers/mongo/errors.ts';
 import { readInternalNamespaces } from '../../../../servers/mongo/own-names.ts';
 import { parseLiveIndex, type LiveIndex } from '../../../../servers/mongo/queries/live-index.ts';
@@ -65,18 +64,7 @@ export async function largestCollections(context: ScorecardContext): Promise<Mea
   const board = all.length <= MAX_COLLECTIONS ? {} : await sizesOf(context);
   const bytesOf = ({ namespace }: Listed): number => board[namespace]?.dataBytes ?? 0;
   const chosen = all.toSorted((a, b) => bytesOf(b) - bytesOf(a)).slice(0, MAX_COLLECTIONS);
-  const options = { ...MONGO_INSPECT_READ_OPTIONS, size: STATS_TOGETHER };
-  const stats = await withMongoErrors(errorPart('server.primary'), () =>
-    aggregateTogether(
-      chosen[0]!.collection.db.client,
-      chosen.map(({ namespace }) => namespace),
-      STORAGE_STATS,
-      options,
-    ),
-  );
-  const { found, gaps } = await queryEachCollection(context, chosen, (each) =>
-    measure(each, stats.get(each.namespace)),
-  );
+  const { found, gaps } = await queryEachCollection(context, chosen, measure);
   const limits = chosen.length === all.length ? [] : [w('largest-only', { looked: chosen.length, all: all.length })];
   const leftOut = all.filter((each) => !chosen.includes(each)).map(({ namespace }) => board[namespace]);
   return {
@@ -144,9 +132,8 @@ async function sizesOf({ session }: ScorecardContext): Promise<Readonly<Record<s
   return Object.keys(sizes).length > 0 ? sizes : session.mongo!.readCollections('in-turn');
 }
 
-async function measure(listed: Listed, known: readonly Document[] | undefined): Promise<MeasuredCollection> {
-  const [stats = {}] =
-    known ?? (await listed.collection.aggregate(STORAGE_STATS, MONGO_INSPECT_READ_OPTIONS).toArray());
+async function measure(listed: Listed): Promise<MeasuredCollection> {
+  const [stats = {}] = await listed.collection.aggregate(STORAGE_STATS, MONGO_INSPECT_READ_OPTIONS).toArray();
   const storage = subdocumentOf(stats, 'storageStats');
   return {
     ...listed,
