@@ -6,6 +6,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import {
   decodeDocument,
+  decodeFieldsAt,
   documentFromBase64,
   rawBsonDocument,
   documentEntries,
@@ -144,7 +145,10 @@ export async function previewOperatorUpdate(
   typed: readonly Operation[],
   compute: RunPipelineOnDocument,
 ): Promise<DocumentUpdatePreview> {
-  const document = decodeDocument(bytes);
+  const document = decodeFieldsAt(
+    bytes,
+    typed.map(({ path }) => path),
+  );
   const operations = plainOperations(document, typed);
   const expressions = operations.map((each, index) => [
     `v${index}`,
