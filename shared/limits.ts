@@ -100,6 +100,8 @@ export const LIMIT_VALUES = {
   ledgerSampledSubjects: [100_000, 4000],
   /** A search among deleted keys replays at most this many keys, and as many of their removals, at a time. */
   deletedSearchKeys: [20_000, 200],
+  /** So much of the slices stays in memory between the readings of a plan, a preview and a run. */
+  revertKeptSliceBytes: [16 * MIB, 64 * KIB],
   revertBatchSubjects: [1000, 4],
   /** Those that come straight from the backup cost so little that the waits of a batch would take most of the time. */
   revertGoneSubjects: [10_000, 6],

@@ -14,6 +14,7 @@ import { readRedisPitrCoverage } from '../redis/stream/read-stream.ts';
 import type { MongoRevertSource } from '../revert/mongo/indexed-writes.ts';
 import type { RedisRevertSource } from '../revert/redis/change-set.ts';
 import type { RecoveryContext } from '../context.ts';
+import { withKeptSlices } from './kept-slices.ts';
 import { planMongoPitr } from './planner.ts';
 import {
   mongoSpansForRevert,
@@ -69,7 +70,7 @@ export async function planMongoRevertHistory(
       .filter(({ after, upTo }) => compareClusterTimes(after, span.sharedUpTo ?? upTo) < 0)
       .map((slice) => ({ ...slice, branch: span.branch, sharedUpTo: span.sharedUpTo })),
   );
-  const source = { oplog: backups.oplog, profileId: profile.id, signal };
+  const source = { oplog: withKeptSlices(backups).oplog, profileId: profile.id, signal };
   return {
     isComplete,
     slices: spans[0]!.slices.map((slice) => ({ ...slice, branch, sharedUpTo: spans[0]!.sharedUpTo })),
@@ -95,7 +96,7 @@ export async function planRedisRevertHistory(
   await waitForContinuousBackup(context, seenUpToMs, CONTINUOUS_BACKUP_WAIT_MS, savedUpTo);
   const { point, reaches } = redisRouteForRevert(await coverageNow(), window);
   return {
-    backups,
+    backups: withKeptSlices(backups),
     // The history of a key can be read while Redis is down.
     clock: context.redis ? await redisClock(context.redis, clock).catch(discardAs('optional', () => clock)) : clock,
     signal,

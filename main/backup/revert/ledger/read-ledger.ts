@@ -10,6 +10,7 @@ import { dataLossEventId, type DataLossEventKey } from '../../../../shared/timel
 import { appError } from '../../../kit/app-error.ts';
 import { afterTransientError } from '../../../servers/mongo/transient-errors.ts';
 import type { RecoveryContext } from '../../context.ts';
+import { withKeptSlices } from '../../recovery/kept-slices.ts';
 import { planMongoRevertHistory, planRedisRevertHistory } from '../../recovery/revert-history.ts';
 import type { MongoRevertWindow, RedisRevertWindow } from '../../recovery/revert-window.ts';
 import { readRedisPitrCoverage, readRestorableStream } from '../../redis/stream/read-stream.ts';
@@ -70,7 +71,8 @@ async function countLog(
   request: LedgerRequest,
   periods: readonly TimePeriod[],
 ): Promise<CountedLog> {
-  const { backups, clock, signal } = context;
+  const { clock, signal } = context;
+  const backups = withKeptSlices(context.backups);
   const source = { backups, profileId: context.profile.id, signal, around: request.around, window: request.window };
   const untilAfter = (toMs: number, nowMs: number): Promise<void> =>
     clock.sleep(Math.max(0, Math.min(EVENT_MERGE_WINDOW_MS, toMs + EVENT_MERGE_WINDOW_MS - nowMs)), signal);
