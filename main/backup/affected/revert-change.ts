@@ -1,7 +1,6 @@
 // Describes a revert as the change of which the inventory says whom it affects.
 
 import { PLAN_READING_MS, type DataChange } from '../../inventory/affected/affected.ts';
-import { KeySampler } from '../../inventory/key-sampler.ts';
 import { namespaceOf } from '../../servers/mongo/collections/names.ts';
 import { matchesWildcard } from '../../../shared/name-patterns.ts';
 import type { ReplayContext } from '../context.ts';
@@ -11,9 +10,8 @@ import { rulesIn } from '../revert/ledger/request-ledgers.ts';
 import { redisSelectionOf } from '../revert/read-request.ts';
 import { findUndoLog } from '../revert/undo/revert-logs.ts';
 import { redisRevertWindow } from '../revert/windows.ts';
-import { HeldJobs } from './held-jobs.ts';
 import { sampleBackupCollections } from './old-data.ts';
-import { sampleHistory } from './reverted-queues.ts';
+import { sampleHistory } from './history-sample.ts';
 import { countsFor } from '../../../shared/backups/stores/own-sets.ts';
 
 export async function revertChange(
@@ -45,16 +43,14 @@ export async function revertChange(
   }
   const selection = redisSelectionOf(context, asked, rulesIn(ledgers, system));
   const history = await planRedisRevertHistory(context, redisRevertWindow(selection, asked));
-  const sampler = new KeySampler();
-  const held = new HeldJobs(Math.min(...selection.rules.map(({ fromMs }) => fromMs)));
-  const isWhole = await sampleHistory(history, sampler, performance.now() + PLAN_READING_MS, held);
+  const mistakeMs = Math.min(...selection.rules.map(({ fromMs }) => fromMs));
   return {
     system,
     effect: asked.queues === 'merge' ? 'mixes' : 'reverts',
     database: null,
     patterns: changed.redis,
     isChosen: selection.hasKey,
-    old: { keys: sampler.keys, isWhole, held: held.keys },
+    old: await sampleHistory(history, performance.now() + PLAN_READING_MS, mistakeMs),
     isRevert: true,
     ...(asked.offset === undefined && { typed: [asked.redisKeys ?? '*'] }),
   };

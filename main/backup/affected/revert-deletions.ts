@@ -15,7 +15,7 @@ import { redisSelectionOf } from '../revert/read-request.ts';
 import { meetsRevertRules } from '../revert/redis/key-survey.ts';
 import { findUndoLog } from '../revert/undo/revert-logs.ts';
 import { redisRevertWindow } from '../revert/windows.ts';
-import { commandsOf } from './reverted-queues.ts';
+import { commandsOf } from './history-sample.ts';
 
 /** At most so many are deleted. `entries` are those of lists and streams. `others` counts what the revert changes or brings back. */
 export type RevertDeletions = Readonly<Record<'documents' | 'keys' | 'entries' | 'others', number>>;

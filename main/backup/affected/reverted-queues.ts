@@ -13,22 +13,19 @@ import { hasId, holdsEntries, keyGroupFinder } from '../../inventory/key-groups.
 import { groupSampledKeys, KeySampler, type SampledKeys } from '../../inventory/key-sampler.ts';
 import { memberWith, queuesAmong, roleInQueue, type Queue } from '../../inventory/queues.ts';
 import type { ReplayContext } from '../context.ts';
-import { readReplicatedCommands, type ReplicatedCommand } from '../redis/decoder/command-reader.ts';
+import type { ReplicatedCommand } from '../redis/decoder/command-reader.ts';
 import type { KeyWrite } from '../../servers/redis/replication/commands.ts';
-import { readRdbSourceServer } from '../redis/replay/history.ts';
 import { allItems, splitList } from '../revert/lazy-list.ts';
 import { mergeRevertBatch, type RevertChangeSet, type RevertSubject } from '../revert/merge.ts';
 import { revertCommand, type RevertRequest } from '../revert/parameters.ts';
-import type { RedisRevertSource } from '../revert/redis/change-set.ts';
 import { meetsRevertRules } from '../revert/redis/key-survey.ts';
 import { databaseOf, type RedisValueWithExpiry } from '../revert/redis/key-value.ts';
 import { revertSubjectBatches } from '../revert/revert.ts';
 import type { RedisRevertSelection } from '../revert/selection.ts';
 import type { LiveValueAccess } from '../revert/write-batch.ts';
-import type { HeldJobs } from './held-jobs.ts';
-import { sampleBackupKeys, sampleCommand, TAKING_COMMAND } from './old-data.ts';
+import { commandsOf, sampleHistory, type HistorySource } from './history-sample.ts';
+import { TAKING_COMMAND } from './old-data.ts';
 
-type Source = Pick<RedisRevertSource, 'backups' | 'point' | 'signal'>;
 type Key = RedisValueWithExpiry;
 
 /** What the stream shows of a queue that the selection reaches. */
@@ -64,57 +61,22 @@ export const isQueueLeft = ({ verdict }: RevertedQueue): boolean => verdict !== 
 export const hasLastingVerdict = ({ isLinked, oneKey, mayHaveHeld }: SurveyedQueue): boolean =>
   !isLinked && oneKey === undefined && !mayHaveHeld;
 
-export async function* commandsOf({ backups, point, signal }: Source): AsyncGenerator<readonly ReplicatedCommand[]> {
-  const set = await backups.open(point.setId, { signal });
-  const starts = point.shards.map(async (shard) => {
-    const base = shard.baseShard === null ? null : set.manifest.redis!.shards[shard.baseShard]!;
-    return { ...shard, database: (await readRdbSourceServer({ set, base })).database };
-  });
-  yield* readReplicatedCommands(backups.stream, await Promise.all(starts), signal);
-}
-
-/** The backup and the stream name every key, the old and the live ones. Returns false if the time ran out. */
-export async function sampleHistory(
-  source: Source,
-  sampler: KeySampler,
-  untilMs: number,
-  held?: HeldJobs,
-): Promise<boolean> {
-  const { backups, point, signal } = source;
-  const isWhole = await sampleBackupKeys(await backups.open(point.setId, { signal }), {
-    sampler,
-    untilMs,
-    signal,
-    held,
-  });
-  for await (const commands of commandsOf(source)) {
-    if (performance.now() > untilMs) return false;
-    for (const command of commands) {
-      sampleCommand(sampler, command);
-      held?.take(command);
-    }
-  }
-  return isWhole;
-}
-
 export interface QueuesOfHistory {
   readonly keys: SampledKeys;
   readonly queues: readonly (SurveyedQueue & DataGroup)[];
 }
 
 export async function queuesOfHistory(
-  source: Source,
+  source: HistorySource,
   declarations: readonly DataDeclaration[],
 ): Promise<QueuesOfHistory> {
-  const sampler = new KeySampler();
-  await sampleHistory(source, sampler, Infinity);
-  const { keys } = sampler;
+  const { keys } = await sampleHistory(source, Infinity);
   return { keys, queues: queuesAmong(groupSampledKeys(keys, declarations), keys) };
 }
 
 /** It reads the stream a second time only if there is a queue. */
 export async function surveyQueues(
-  source: Source,
+  source: HistorySource,
   selection: RedisRevertSelection,
   { keys, queues }: QueuesOfHistory,
   isOfMarks: boolean,
