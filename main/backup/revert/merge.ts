@@ -41,8 +41,8 @@ export interface RevertChangeSet<Value> {
   readonly selectedWrites?: number;
   readonly laterWrites: number;
   readonly isStreamComplete: boolean;
-  /** `batchAfter` may run while an earlier batch is merged and written. */
-  readonly readsAhead?: boolean;
+  /** `batchAfter` may run for this number while an earlier batch is merged and written. */
+  readsAhead?(after: number): boolean;
   /** At least one while `after` is below `size`. Some may have no changes. Either all of them are gone, or none. */
   batchAfter(after: number, most: number): Promise<LazyList<RevertSubject<Value>>>;
   /** Reads the writes that came since the last call, and returns the position of the last one. */

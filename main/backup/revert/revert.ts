@@ -222,7 +222,7 @@ export async function* revertSubjectBatches<Value>(
       done = last.number;
       next = undefined;
       const readAhead = (): void => {
-        if (!mistake.readsAhead || done >= mistake.size) return;
+        if (!mistake.readsAhead?.(done) || done >= mistake.size) return;
         // After a turn of the event loop, so that the caller's command reaches the live server first.
         next ??= setImmediate().then(() => mistake.batchAfter(done, size));
         next.catch(discardAs('reported')); // the next round throws it

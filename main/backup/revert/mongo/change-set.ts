@@ -51,7 +51,7 @@ const NOT_REVERTED: Readonly<Record<string, string>> = {
 };
 
 export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDisposable {
-  readonly readsAhead = true;
+  readonly readsAhead = (): boolean => true;
   laterWrites = 0;
   selectedWrites = 0;
   /** Dropped collections and views, as they were defined then. */

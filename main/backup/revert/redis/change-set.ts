@@ -286,6 +286,11 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
     return touches;
   }
 
+  /** Only the flushed keys, whose changes depend on no later write. */
+  readsAhead(after: number): boolean {
+    return after >= this.#beforeGone && after < this.#beforeGone + this.#goneSize;
+  }
+
   async batchAfter(after: number, most: number): Promise<LazyList<KeySubject>> {
     const { data, queues } = this.#gone;
     const [isBefore, dataEnd] = [after < this.#beforeGone, this.#beforeGone + data.size];
