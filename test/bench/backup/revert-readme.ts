@@ -1,5 +1,5 @@
 // The README's accident, reverted from the command line beside the running demo. The peer is mongorestore, which loads the two collections
-// into the same lab. The revert also has the keys to bring back, so it may take four times as long.
+// into the same lab. The revert also has the keys to bring back, so it may take three times as long.
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ export const bench: Bench = async () => {
       ours: secondsOf(reverts),
       peer: { name: 'mongorestore', value: secondsOf(peers) },
       unit: 's',
-      bar: '≤ 4×',
+      bar: '≤ 3×',
       note: `${runs.length} runs each; processor time ${median(reverts.map(({ cpuSeconds }) => cpuSeconds!)).toFixed(1)} s`,
     },
     memoryRow('memory of that revert', reverts),
