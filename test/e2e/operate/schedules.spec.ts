@@ -13,7 +13,9 @@ test('a preset becomes a schedule: said in words, run now, its result told and k
     let body = '';
     request.on('data', (chunk: Buffer) => (body += chunk.toString()));
     request.on('end', () => {
-      posts.push(JSON.parse(body) as (typeof posts)[number]);
+      const post = JSON.parse(body) as (typeof posts)[number];
+      // An earlier story may have left an alert open on the lab.
+      if (post.result !== undefined) posts.push(post);
       response.writeHead(status).end();
     });
   });
