@@ -13,7 +13,7 @@ test('a restore of one collection includes Redis only if both databases are chos
   await expect(outcome).toContainText('keys to restore');
   await page.getByText('users', { exact: true }).click();
   await expect(outcome).not.toContainText('keys to restore');
-  await choose(page, 'MongoDB only', 'MongoDB and Redis');
+  await choose(page, 'Automatic', 'MongoDB and Redis');
   await expect(outcome).toContainText('keys to restore');
 });
 

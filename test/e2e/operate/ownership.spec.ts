@@ -136,8 +136,8 @@ test('a policy’s recovery text opens its backups on a new machine without a ke
     await startAndFinish(page);
   });
   await withOwnConsole(demo, await machine('new', 'staging'), async ({ page, open }) => {
-    await open('#/backups');
-    await page.getByRole('link', { name: sentence('features/backups:recover.restore') }).click();
+    // The backup is of the same servers, so it counts as this connection's own.
+    await open('#/runbooks/backup.restore?set=newest&what=redis');
     await page.getByRole('alert').getByLabel('Recovery text').fill(recoveryText);
     await page.getByRole('button', { name: 'Use this key' }).click();
     await expect(page.getByText('keys to restore')).toBeVisible();
