@@ -6,6 +6,8 @@ import { FULL_TAG, type Job } from '../runner/suites.ts';
 
 /** `npm test` runs these in the browser. */
 const MAIN_STORIES = /[\\/](?:first-look|arabic)\.spec\.ts$/;
+/** `npm test` also runs this one story of timeline.spec.ts. */
+const README_STORY = /the README’s story/;
 /** The job `core` of the full suite runs these. */
 const CORE_STORIES = /[\\/](?:crawl-states|mongo-runbooks|timeline|slot-map|backup|redis-failover)\.spec\.ts$/;
 /** `npm run test:full` runs these in the desktop's window, which has the same pages, and all that are left in the browser. */
@@ -13,8 +15,13 @@ const IN_WINDOW = /[\\/](?:desktop[\w-]*|backup|redis-failover|schedules|slot-ma
 
 // One worker, which builds the shell once; and first, since it would otherwise go on alone at the end.
 const desktop = { name: 'desktop', testMatch: IN_WINDOW, workers: 1 };
-const main = { name: 'main', testMatch: MAIN_STORIES, grepInvert: FULL_TAG };
-const core = { name: 'core', testMatch: CORE_STORIES, grepInvert: FULL_TAG, workers: 1 };
+const main = {
+  name: 'main',
+  testMatch: [MAIN_STORIES, 'timeline.spec.ts'],
+  grep: [/(?:first-look|arabic)\.spec\.ts/, README_STORY],
+  grepInvert: FULL_TAG,
+};
+const core = { name: 'core', testMatch: CORE_STORIES, grepInvert: [FULL_TAG, README_STORY], workers: 1 };
 const tagged = { name: 'tagged', testMatch: [MAIN_STORIES, CORE_STORIES], grep: FULL_TAG };
 const others = { name: 'browser', testMatch: /\.spec\.ts$/, testIgnore: [MAIN_STORIES, CORE_STORIES, IN_WINDOW] };
 const suite = process.env['MARSAD_TEST_SUITE'];
