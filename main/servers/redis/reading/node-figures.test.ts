@@ -123,6 +123,17 @@ test('backups are no copies to replicas, and a replica counts also while it is a
   assert.deepEqual([copiesTo(0), copiesTo(6379)], [0, 2], 'the first copy of a new replica does not count');
 });
 
+test('the backups that a replica has served are no copies to replicas once it is promoted', () => {
+  const meter = new NodeFiguresMeter();
+  const promoted = { connected_slaves: '1', slave0: 'ip=10.0.0.2,port=6379,state=online,offset=0,lag=0' };
+  const copiesAt = (atMs: number, fields: Record<string, string>) =>
+    redisFigure(meter.row(info(fields), atMs, UNKNOWN_LAG), 'fullCopies');
+  copiesAt(0, { sync_full: '0', connected_slaves: '0' });
+  copiesAt(1000, { sync_full: '4', connected_slaves: '0' });
+  assert.equal(copiesAt(2000, { sync_full: '4', ...promoted }), 0);
+  assert.equal(copiesAt(3000, { sync_full: '8', ...promoted }), 3);
+});
+
 test('one evicted key in a short tick is not more than one a second', () => {
   const read = reader();
   for (let second = 0; second < 10; second += 1) read(second * 1000);

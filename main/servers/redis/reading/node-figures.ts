@@ -50,6 +50,8 @@ export class NodeFiguresMeter {
   readonly #replicas = new Set<string>();
   #keys: number | null = null;
   #replicaSeenMs = -Infinity;
+  /** The value of `sync_full` when it last had no true replica. */
+  #backups = 0;
   #taken: { readonly info: RedisInfo; readonly atMs: number; readonly row: FiguresRow } | undefined;
 
   /** As the node last told it. */
@@ -114,7 +116,6 @@ export class NodeFiguresMeter {
    * a port. Where no true one was seen, all were backups.
    */
   #fullCopies(info: RedisInfo, atMs: number): number | null {
-    const copies = this.#copies.grown(atMs, numericInfoField(info, 'sync_full'));
     for (let index = 0; index < (numericInfoField(info, 'connected_slaves') ?? 0); index += 1) {
       const [, host, port = '0'] = /^ip=([^,]*),port=(\d+)/.exec(info.get(`slave${index}`) ?? '') ?? [];
       if (port === '0') continue;
@@ -123,8 +124,11 @@ export class NodeFiguresMeter {
       if (!this.#replicas.has(address)) this.#replicas.add(internString(address));
     }
     const first = this.#newcomers.grown(atMs, this.#replicas.size) ?? 0;
-    if (copies === null) return null;
-    return atMs - this.#replicaSeenMs <= COPIES_WINDOW_MS ? Math.max(0, copies - first) : 0;
+    const [syncs, hasReplica] = [numericInfoField(info, 'sync_full'), atMs - this.#replicaSeenMs <= COPIES_WINDOW_MS];
+    // A promoted replica has served backups before it had a replica of its own.
+    if (syncs !== null && (!hasReplica || syncs < this.#backups)) this.#backups = syncs;
+    const copies = this.#copies.grown(atMs, syncs === null ? null : syncs - this.#backups);
+    return copies === null ? null : Math.max(0, copies - first);
   }
 
   /** Null before Redis 6.2, and while nobody asks anything. */
