@@ -91,7 +91,8 @@ export async function sampleKeys(
         const family = familyOf(key.name);
         family.found += 1;
         // Any one of many streams may have a consumer group.
-        family.isAskedAll ||= !isQuick && key.type === 'stream';
+        // A family may count as a cache if all its keys expire, so one without a TTL must not be passed over.
+        family.isAskedAll ||= !isQuick && (key.type === 'stream' || key.hasTtl);
         found.push(key);
         familyOfKey.set(key, family);
       }

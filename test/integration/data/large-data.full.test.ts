@@ -83,6 +83,17 @@ test('a sample of many keys asks few of them for their type, and still finds the
   assert.ok(sessions.purpose === 'sessions' && Math.abs(sessions.items - 30_000) < 600);
 });
 
+test('a sample of many keys asks all those of a family that expires', async () => {
+  const asked = async () => {
+    const before = await callsOf('type');
+    await json('applications', '--no-monitor');
+    return (await callsOf('type')) - before;
+  };
+  const without = await asked();
+  await redis.eval("for i = 1, 1000 do redis.call('SET', 'page:' .. i, i, 'EX', 3600) end", 0);
+  assert.ok((await asked()) - without > 400);
+});
+
 const many = mongo.db('many');
 for (let number = 0; number < 48; number += 1) await many.collection(`c${number}`).insertOne({ number });
 await many.collection('c7').createIndexes([{ key: { z: 1 } }, { key: { a: 1 }, expireAfterSeconds: 60 }]);
