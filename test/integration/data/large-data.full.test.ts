@@ -45,14 +45,19 @@ test('the edit of one field asks only a few other keys for their type', async ()
 
 test('a command about Redis opens no connection to MongoDB, and the other way round', async () => {
   const connections = async () => [
-    (await status()).connections.totalCreated,
+    // MongoDB's counter has the monitoring connections of this test's driver too, so its log tells the last one of Marsad.
+    (await mongo.db('admin').command({ getLog: 'global' })).log.findLast((line) =>
+      /"client metadata".*"name":"marsad/.test(line),
+    ),
     /total_connections_received:\d+/.exec(await redis.info('stats'))[0],
   ];
   const before = await connections();
   await desk.ending(0, ['key', 'session:1']);
   const between = await connections();
   await desk.ending(0, ['collections']);
-  assert.deepEqual([between[0], (await connections())[1]], [before[0], between[1]]);
+  const after = await connections();
+  assert.deepEqual([between[0], after[1]], [before[0], between[1]]);
+  assert.ok(between[1] !== before[1] && after[0] !== between[0], 'each opens one to its own database');
 });
 
 test('a page and a sample of a large collection do not read all of it', async () => {
