@@ -12,10 +12,11 @@ import { batchesBySize } from '../../servers/redis/bulk/node-reader.ts';
 import { printableKeyName } from '../../servers/redis/keys/key-name.ts';
 import { decodeRedisModuleName, RDB_MODULE_TYPE } from '../../servers/redis/rdb/rdb-grammar.ts';
 import { RdbCursor } from '../../servers/redis/rdb/rdb-cursor.ts';
-import type { RedisAccess } from '../../servers/redis/redis-access.ts';
+import type { RedisAccess, RedisCommand } from '../../servers/redis/redis-access.ts';
 import { keysMatching } from '../redis/choose-keys.ts';
 import { MAX_READABLE_BYTES } from './file-key.ts';
 import { KEY_ROWS_HEADER, keyRows } from './key-rows.ts';
+import { readInPages } from './read-in-pages.ts';
 import { dumpLines, keyLine } from './write-lines.ts';
 
 type Request = Omit<z.output<typeof KeyExportRequest>, 'profileId'>;
@@ -35,7 +36,7 @@ export async function* exportKeys(
   const walking = walkingKeys([redis], signal, async (walk) => {
     // Text that was handed out cannot be taken back.
     if (hasBegun) throw moved;
-    for await (const chunk of chunksOf(walk, request)) {
+    for await (const chunk of chunksOf(walk, request, signal)) {
       hasBegun = true;
       await writer.write(chunk);
     }
@@ -49,7 +50,7 @@ export async function* exportKeys(
   yield* readable;
 }
 
-async function* chunksOf(walk: KeyWalk, request: Request): AsyncGenerator<KeyExportChunk> {
+async function* chunksOf(walk: KeyWalk, request: Request, signal: AbortSignal): AsyncGenerator<KeyExportChunk> {
   const { database, pattern, type, slot, format } = request;
   const matches = keysMatching([pattern]);
   const isChosen = (key: Buffer): boolean => matches(key) && (slot === null || slotOfKey(key) === slot);
@@ -58,16 +59,19 @@ async function* chunksOf(walk: KeyWalk, request: Request): AsyncGenerator<KeyExp
   for (const node of walk.nodes)
     for await (const { keys } of walk.pages(node, database, isChosen)) {
       const sizes = await walk.sizes(database, keys);
-      for (const { batch } of batchesBySize([...keys.keys()], sizes)) {
+      for (const { batch, isLarge } of batchesBySize([...keys.keys()], sizes)) {
         const names = batch.map((index) => keys[index]!);
-        for (const [nth, stored] of (await walk.read(database, names)).entries()) {
+        const ask = (...commands: RedisCommand[]) =>
+          walk.redis.inDatabase(database).pipeline(node.id, commands, { signal });
+        const paged = isLarge ? await readInPages(ask, names[0]!) : undefined;
+        for (const [nth, stored] of (paged === undefined ? await walk.read(database, names) : [paged]).entries()) {
           if (stored === null) continue;
           const [key, { dump, expiresAtMs }] = [names[nth]!, stored];
           const value = new RedisValue(dump);
           trackBufferBytesForGc(dump.length);
           if (type !== '' && typeOf(value) !== type) continue;
-          const isLarge = Math.max(dump.length, sizes[batch[nth]!] ?? 0) > MAX_READABLE_BYTES;
-          const line = isLarge ? null : (format === 'csv' ? keyRows : keyLine)(key, value, expiresAtMs);
+          const isOnlyDump = Math.max(dump.length, sizes[batch[nth]!] ?? 0) > MAX_READABLE_BYTES;
+          const line = isOnlyDump ? null : (format === 'csv' ? keyRows : keyLine)(key, value, expiresAtMs);
           if (line === null && format === 'csv') {
             if (summary.omitted++ === 0) summary.omittedExample = printableKeyName(key);
             continue;

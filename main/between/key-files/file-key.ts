@@ -28,6 +28,12 @@ export function stringValueOf(bytes: Buffer): EncodedRdbValue {
   return { type: 0, value, rdbVersion: 0 };
 }
 
+export function scoreBytes(score: number): Buffer {
+  const bytes = Buffer.allocUnsafe(8);
+  bytes.writeDoubleLE(score);
+  return bytes;
+}
+
 const LAST_ISO_MS = Date.UTC(9999, 11, 31);
 /** A smaller number is probably in seconds. */
 const FIRST_MS = 1e11;

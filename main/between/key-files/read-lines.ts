@@ -12,6 +12,7 @@ import {
   excerptOf,
   parseExpiry,
   parseExpiryTime,
+  scoreBytes,
   stringValueOf,
   type FileKey,
   type KeyFileParser,
@@ -145,9 +146,7 @@ export class KeyLineParser implements KeyFileParser {
     const isNumber = SCORE.test(text) && Number.isFinite(score);
     const isRounded = isNumber && /^-?\d{16,}$/.test(text) && String(score) !== text && BigInt(score) !== BigInt(text);
     if (!isInfinite && (!isNumber || isRounded)) throw this.#fault('key-file.score', { value: excerptOf(written) });
-    const bytes = Buffer.allocUnsafe(8);
-    bytes.writeDoubleLE(score);
-    return bytes;
+    return scoreBytes(score);
   }
 
   #bytes(value: unknown, where: string): Buffer {

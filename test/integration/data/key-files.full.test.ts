@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { commandLineWith, keySpaceOf, readKeys } from '../../fixtures/data/two-sides.ts';
 import { testServers } from '../../fixtures/servers.ts';
+import { onServer, type ServerVersion } from '../../fixtures/test-servers.ts';
 
 const servers = await testServers();
 const source = await keySpaceOf(servers, [await servers.redisNode()]);
@@ -87,3 +88,32 @@ test('an expired key deletes no live one, and a fault in the last line writes no
   await imported(0, file, 'existing=overwrite');
   assert.deepEqual(await to.mget('live', 'new'), ['mine', '1.50']);
 });
+
+for (const version of [undefined, 'valkey-9.1'] satisfies (ServerVersion | undefined)[])
+  test(`a large hash, set and sorted set come back exactly without their DUMP, ${onServer(version)}`, async () => {
+    const sides = await Promise.all(
+      [0, 1].map(async () => keySpaceOf(servers, [await servers.redisNode(version && { version })])),
+    );
+    const [here, there] = sides.map(({ clients }) => clients[0]!);
+    const own = await commandLineWith(servers, {
+      from: { redis: { seeds: sides[0]!.seeds } },
+      to: { redis: { seeds: sides[1]!.seeds } },
+    });
+    await here.eval(
+      `for i = 1, 30000 do
+         local name = i .. string.rep('x', 150) .. ARGV[1]
+         redis.call('HSET', 'hash', name, ARGV[1] .. i) redis.call('SADD', 'set', name) redis.call('ZADD', 'zset', i / 7, name)
+       end`,
+      0,
+      BINARY,
+    );
+    await here.zadd('zset', '-inf', 'first', 'inf', 'last', 1e-300, 'small');
+    await here.pexpireat('set', LATER_MS);
+    await here.hset('hash', '0', 'expires');
+    if (version) await here.call('HPEXPIREAT', 'hash', LATER_MS, 'FIELDS', 1, '0');
+    const file = join(own.root, 'large.jsonl');
+    await own.ending(0, ['export-keys', '--out', file, '--profile', 'from']);
+    assert.doesNotMatch(await here.info('commandstats'), /cmdstat_dump/);
+    await own.run(0, 'to', 'redis.import', `file=${file}`, 'applications=running');
+    assert.deepEqual(await readKeys(sides[1]!), await readKeys(sides[0]!));
+  });

@@ -346,7 +346,8 @@ export function bulkStringBytes(reply: KeyScanReply | undefined): Buffer | null 
   return reply instanceof PackedKeyNames ? reply.bytes.subarray(reply.starts[0], reply.ends[0]) : null;
 }
 
-const millisecondsOf = ([seconds, micros]: readonly string[]): number =>
+/** Of a reply to TIME. */
+export const millisecondsOf = ([seconds, micros]: readonly string[]): number =>
   Number(seconds) * 1000 + Math.floor(Number(micros) / 1000);
 
 /** Cuts keys into batches whose values fit into memory. A large key comes alone. */
