@@ -133,6 +133,8 @@ export interface RunbookUndo<Data> {
   saves?(data: Data): DatabaseKind | false;
   /** About how much they save, uncompressed. */
   bytes?(context: RunbookContext, data: Data): Promise<number>;
+  /** The largest key that they save. The plan warns if its DUMP would block Redis. */
+  largestKey?(context: RunbookContext, data: Data): Promise<{ readonly key: string; readonly bytes: number } | null>;
   /** The runs that take back a change of anything else. It is asked after the last act. */
   inverses?(data: Data, context: StepContext): readonly InverseRun[] | Promise<readonly InverseRun[]>;
 }

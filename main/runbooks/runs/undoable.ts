@@ -7,7 +7,7 @@ import { parameter } from '../../../shared/input/parameter-form.ts';
 import type { InverseRun } from '../../../shared/model/runs/undo.ts';
 import { textsOf } from '../../../shared/text.ts';
 import { errorWordingWithHint } from '../../kit/app-error.ts';
-import { checkStep, runbookOffer } from '../../steps/make-steps.ts';
+import { checkStep, liveWarning, runbookOffer } from '../../steps/make-steps.ts';
 import { mergeNeeds } from '../../steps/needs.ts';
 import { canonicalJson } from '../engine/records/plan-hash.ts';
 import type { ActStep, CheckStep, Runbook, RunbookContext, RunbookUndo, Step } from '../engine/runbook.ts';
@@ -19,6 +19,8 @@ import en from './en.json' with { type: 'json' };
 const text = textsOf<typeof en>();
 
 const READINGS_AT_ONCE = 8;
+/** From this size on, the DUMP of a key blocks Redis for tens of milliseconds. */
+export const BLOCKING_KEY_BYTES = 4 * 1024 * 1024;
 const DECLINED = 'discard-without-backup';
 /** The parameter `losingCopy`. */
 export const LosingCopyParameter = z.enum(['save', DECLINED]).default('save');
@@ -38,13 +40,14 @@ export function withUndo(runbook: InCode): InCode {
       const steps = saving.steps(data);
       const last = steps.findLast((step) => step.kind === 'act' && !step.when && !step.isLeftOut);
       const inverses: ActStep['inverses'] = async (context) =>
-        mapConcurrently(await undo.inverses!(data, context), READINGS_AT_ONCE, (inverse) =>
-          withState(context, inverse).catch((error: unknown) => {
+        mapConcurrently(await undo.inverses!(data, context), READINGS_AT_ONCE, async (inverse) => {
+          if (inverse.state !== undefined) return inverse;
+          return withState(context, inverse).catch((error: unknown) => {
             if (!(error instanceof AppError)) throw error;
             // The change is made, and must not be rolled back for this. Without a state, the undo takes its subject for changed.
             return inverse;
-          }),
-        );
+          });
+        });
       return steps.map((step) => (step === last ? { ...step, inverses } : step));
     },
   };
@@ -56,8 +59,10 @@ export async function withState(context: RunbookContext, { runbookId, parameters
   if (!inverse.stateOf) return { runbookId, parameters };
   // The plan's readings are older than the act.
   const state = await inverse.stateOf({ ...context }, parameters);
-  return { runbookId, parameters, state: hash('sha256', canonicalJson(state ?? null)) };
+  return { runbookId, parameters, state: hashOfState(state) };
 }
+
+export const hashOfState = (state: unknown): string => hash('sha256', canonicalJson(state ?? null));
 
 function savingByDefault(runbook: InCode, undo: RunbookUndo<unknown>): InCode {
   const savedOf = (data: unknown) => !isDeclined(data) && undo.saves!(data);
@@ -78,14 +83,20 @@ function savingByDefault(runbook: InCode, undo: RunbookUndo<unknown>): InCode {
     async plan(context, given, earlier) {
       const { losingCopy, ...own } = given as { readonly losingCopy: string };
       const draft = await runbook.plan(context, own, earlier);
-      const declines = losingCopy === DECLINED && undo.saves!(draft.data) !== false;
-      if (!declines) return { ...draft, wayBack: draft.wayBack ?? (savedOf(draft.data) ? text('undo.wayBack') : null) };
+      // Inverses in the plan hold the old values, as the undo log would.
+      const { inverses, ...data } = draft.data as { readonly inverses?: unknown };
+      if (inverses === undefined && !undo.saves!(data)) return draft;
+      if (losingCopy !== DECLINED) {
+        const largest = context.isConfirmed || inverses ? null : await undo.largestKey?.(context, data);
+        const blocks = largest && largest.bytes > BLOCKING_KEY_BYTES ? [liveWarning(text('undo.blocks', largest))] : [];
+        return { ...draft, warnings: [...draft.warnings, ...blocks], wayBack: draft.wayBack ?? text('undo.wayBack') };
+      }
       const changes = draft.changes.map((each) => (each.value ? { ...each, value: 'unrecorded' as const } : each));
       return {
         ...draft,
         changes,
         wayBack: text('undo.declined'),
-        data: { ...(draft.data as object), declinesUndo: true },
+        data: { ...data, declinesUndo: true },
       };
     },
     steps(data) {

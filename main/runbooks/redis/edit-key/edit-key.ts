@@ -2,17 +2,28 @@
 // was shown.
 
 import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
+import type { InverseRun } from '../../../../shared/model/runs/undo.ts';
 import { textsOf } from '../../../../shared/text.ts';
+import { unknownIf } from '../../../kit/evidence.ts';
+import { isCommandRefused } from '../../../servers/redis/errors.ts';
 import { escapeKeyName, unescapeKeyName, keyName } from '../../../servers/redis/keys/key-name.ts';
 import { exactKeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
 import type { RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { KeyDecoder } from '../../../servers/redis/values/key-decoder.ts';
-import { replyVersionHash, insertKeyArgument, type SendKeyCommand } from '../../../servers/redis/values/versions.ts';
-import type { Step } from '../../engine/runbook.ts';
+import {
+  hasElements,
+  readValueWithVersion,
+  replyVersionHash,
+  insertKeyArgument,
+  type SendKeyCommand,
+} from '../../../servers/redis/values/versions.ts';
+import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import { versionConflictError, nonIdempotentStep } from '../../data-edits/parts.ts';
 import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
+import { BLOCKING_KEY_BYTES } from '../../runs/undoable.ts';
 import { bytesOfName } from '../matching-keys/names.ts';
 import { compareAndSetCommand } from './compare-and-write.ts';
+import { planInverseEdits, stateOfElement } from './inverses.ts';
 import { commandText, connectionFor, keyMeant } from './one-key.ts';
 import { KEY_EDIT_ACTIONS, EditKeyParameters, planKeyEdit } from './plan.ts';
 import { changingKeys, namingApplications } from '../../applications/affected-runbook.ts';
@@ -31,6 +42,8 @@ interface EditData {
   readonly server: string;
   readonly observed: readonly { readonly command: readonly string[]; readonly version: string }[];
   readonly writes: readonly (readonly string[])[];
+  /** They stand in for the undo log. */
+  readonly inverses?: readonly InverseRun[];
 }
 
 const runbook = defineRunbook({
@@ -43,7 +56,21 @@ const runbook = defineRunbook({
     ofPlan: ({ writes }: EditData) => ({ redisPermissions: writes.map((command) => String(unpacked(command)[0])) }),
   },
   mayOnlyAdd: true,
-  undo: { saves: () => 'redis' },
+  undo: {
+    saves: ({ inverses }: EditData) => inverses === undefined && 'redis',
+    inverses: ({ inverses = [] }: EditData) => inverses,
+    async largestKey(context, { database, key: escaped }: EditData) {
+      const key = unescapeKeyName(escaped);
+      return { key: keyName(key).text, bytes: await sizeOf((await senderFor(context, database, key)).ask) };
+    },
+  },
+  async stateOf(context, { key = '', database, element, value = '', format }) {
+    const { ask } = await senderFor(context, Number(database), unescapeKeyName(key));
+    const type = String(await ask(['TYPE']));
+    const name =
+      element === undefined ? Buffer.from(value, format === 'hex' ? 'hex' : 'utf8') : unescapeKeyName(element);
+    return hasElements(type) ? stateOfElement(type, (await readValueWithVersion(ask, type, name)).bytes) : type;
+  },
   touches: ({ database }: EditData) => ({ database }),
   intends: ({ action }: EditData) => (['remove', 'expire', 'delete'].includes(action) ? ['removes-keys'] : []),
   texts: wordsIn(import.meta.dirname, '../matching-keys', '../../data-edits'),
@@ -55,11 +82,12 @@ const runbook = defineRunbook({
     const database = resolveRedisDatabase(context.profile, edit.database);
     const key =
       action === 'create' ? bytesOfName(edit.key, edit.names) : await keyMeant(context, database, edit.key, edit.names);
-    const { send, server } = await connectionFor(context, database, key);
-    const ask: SendKeyCommand = (command) => send(insertKeyArgument(key, command));
-    const type = await ask(['TYPE']);
+    const { ask, server } = await senderFor(context, database, key);
+    const [type, bytes] = await Promise.all([ask(['TYPE']), sizeOf(ask)]);
     const decoder = new KeyDecoder((await context.readValueFormats?.()) ?? [], key);
     const { observed, writes, changes } = await planKeyEdit(ask, { key, type: String(type) }, edit, decoder);
+    const isLarge = bytes > BLOCKING_KEY_BYTES;
+    const inverses = isLarge && (await planInverseEdits({ ask, database, key, type: String(type) }, writes));
     return {
       title: text(action === 'create' || action === 'delete' ? `plan.${action}` : 'plan.edit', {
         key: keyName(key).text,
@@ -81,6 +109,7 @@ const runbook = defineRunbook({
           version,
         })),
         writes: writes.map(packed),
+        ...(inverses && { inverses }),
       } satisfies EditData,
     };
   },
@@ -100,7 +129,10 @@ const runbook = defineRunbook({
         cancellable: false,
         async act(context) {
           const { change } = await connectionFor(context, data.database, key);
-          if ((await change(context, compareAndSetCommand(key, observed, writes))) !== 1) throw versionConflictError();
+          const saving = data.inverses ? { ...context, undo: null } : context;
+          const actsAs = writes.length === 1 ? insertKeyArgument(key, writes[0]!) : undefined;
+          if ((await change(saving, compareAndSetCommand(key, observed, writes), actsAs)) !== 1)
+            throw versionConflictError();
           return undefined;
         },
       }),
@@ -117,6 +149,19 @@ export const redisEditKeyRunbook = namingApplications(
     return action === 'delete' || (action === 'expire' && !hasElement) ? keys : { ...keys, effect: 'edits' };
   }),
 );
+
+async function senderFor(
+  context: RunbookContext,
+  database: number,
+  key: Buffer,
+): Promise<{ readonly ask: SendKeyCommand; readonly server: string }> {
+  const { send, server } = await connectionFor(context, database, key);
+  return { ask: (command) => send(insertKeyArgument(key, command)), server };
+}
+
+/** It is 0 if the server does not tell. */
+const sizeOf = async (ask: SendKeyCommand): Promise<number> =>
+  Number(await ask(['MEMORY', 'USAGE']).catch(unknownIf(isCommandRefused)));
 
 const packed = (command: RedisCommand): readonly string[] =>
   command.map((word) => Buffer.from(word).toString('base64'));

@@ -35,8 +35,8 @@ export async function connectionFor(context: RunbookContext, database: number, k
     server: formatAddress(owner!),
     send: (command: RedisCommand) => onHolder((ask) => ask([command])),
     /** Saves the key in the undo log first. */
-    change: (step: StepContext, command: RedisCommand) =>
-      onHolder((ask) => sendChange(step, database, ask, { command, keys: [key] })),
+    change: (step: StepContext, command: RedisCommand, actsAs?: RedisCommand) =>
+      onHolder((ask) => sendChange(step, database, ask, { command, actsAs, keys: [key] })),
   };
 }
 

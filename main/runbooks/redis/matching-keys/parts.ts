@@ -100,4 +100,5 @@ export const savingMatchingKeys = <Data>(
 ): RunbookUndo<Data> => ({
   saves: () => 'redis',
   bytes: async (context, data) => (await previewMatchingKeys(context, ...selectionOf(data))).bytes.value,
+  largestKey: async (context, data) => (await previewMatchingKeys(context, ...selectionOf(data))).largest,
 });

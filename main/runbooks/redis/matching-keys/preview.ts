@@ -33,6 +33,7 @@ export interface MatchingKeysPreview {
   readonly withoutExpiry: SampledEstimate;
   /** The largest ones. */
   readonly examples: readonly string[];
+  readonly largest: { readonly key: string; readonly bytes: number } | null;
   /** How many there are in all, where that is known. */
   readonly families: readonly string[];
   readonly shards: readonly ShardKeysPreview[];
@@ -85,15 +86,17 @@ async function readPreview(
   const all = shards.flatMap(({ tallies }) => tallies);
   const figure = (tallies: readonly KeyTally[], name: 'keys' | 'bytes' | 'withoutExpiry'): SampledEstimate =>
     estimateFromKeySamples(tallies, (tally) => tally.all, name);
+  const largest = all
+    .flatMap((tally) => tally.largest)
+    .toSorted((a, b) => b.bytes - a.bytes)
+    .slice(0, EXAMPLES)
+    .map((each) => ({ key: keyName(each.key).text, bytes: each.bytes }));
   return {
     keys: figure(all, 'keys'),
     bytes: figure(all, 'bytes'),
     withoutExpiry: figure(all, 'withoutExpiry'),
-    examples: all
-      .flatMap(({ largest }) => largest)
-      .toSorted((a, b) => b.bytes - a.bytes)
-      .slice(0, EXAMPLES)
-      .map(({ key }) => keyName(key).text),
+    examples: largest.map((each) => each.key),
+    largest: largest[0] ?? null,
     families: largestKeyFamilies(all, FAMILIES).families.map((family) => family.pattern),
     isWhole: shards.every(({ isWhole }) => isWhole),
     shards: shards.map(({ label, isWhole, tallies }) => ({

@@ -30,6 +30,7 @@ import { redisAclUserRunbook } from '../../redis/acl-user/acl-user.ts';
 import { redisConfigureRunbook } from '../../redis/configure/configure.ts';
 import { redisConsumerGroupRunbook } from '../../redis/consumer-group/consumer-group.ts';
 import { redisConsumerRunbook } from '../../redis/consumer/consumer.ts';
+import { redisEditKeyRunbook } from '../../redis/edit-key/edit-key.ts';
 import { redisPendingEntriesRunbook } from '../../redis/pending-entries/pending-entries.ts';
 import { redisSentinelSetRunbook } from '../../redis/sentinel-set/sentinel-set.ts';
 import { withState } from '../undoable.ts';
@@ -55,6 +56,7 @@ const CALLED: readonly Runbook[] = [
   redisConfigureRunbook,
   redisConsumerGroupRunbook,
   redisConsumerRunbook,
+  redisEditKeyRunbook,
   redisPendingEntriesRunbook,
   redisSentinelSetRunbook,
 ];

@@ -81,9 +81,13 @@ export function observedKey(known: Key, dump: unknown, ttlMs: unknown, nowMs: nu
 
 export interface KeyChange {
   readonly command: RedisCommand;
+  /** For a script: the one write that it makes unless it replies 0. A known write needs fewer readings of the key. */
+  readonly actsAs?: RedisCommand | undefined;
   /** The keys that it may change. */
   readonly keys: readonly Buffer[];
 }
+
+const writeOf = ({ command, actsAs = command }: KeyChange): RedisCommand => actsAs;
 
 export interface SavingSender {
   /** Null if the operator has declined the undo log. */
@@ -118,7 +122,7 @@ export async function sendSavingKeys(sender: SavingSender, changes: readonly Key
   for await (const batch of readKeysToSave(reader, database, changes)) {
     const read = batch.flatMap(([change, before]) => {
       if (before instanceof Error) return (replies.set(change, before), []);
-      return { change, before, name: String(change.command[0]).toUpperCase() };
+      return { change, before, name: String(writeOf(change)[0]).toUpperCase() };
     });
     for (const [index, reply] of (await sendRead(sender, read)).entries()) replies.set(read[index]!.change, reply);
   }
@@ -141,7 +145,7 @@ async function sendRead({ save, database, clock, ask }: SavingSender, read: read
     });
   const savedMs = clock.now();
   const page = await save!(
-    read.flatMap((each) => editsOf(each, EFFECTS[each.name]?.(each.before, each.change.command, savedMs) ?? [])),
+    read.flatMap((each) => editsOf(each, EFFECTS[each.name]?.(each.before, writeOf(each.change), savedMs) ?? [])),
   );
 
   const commands: RedisCommand[] = [['TIME']];
@@ -169,7 +173,7 @@ async function sendRead({ save, database, clock, ask }: SavingSender, read: read
     const hasActed = reply !== 0 && !(reply instanceof Error);
     const after = effect
       ? hasActed
-        ? effect(before, change.command, nowMs)
+        ? effect(before, writeOf(change), nowMs)
         : before
       : before.map((known) => observed(known, name));
     const isLate = name === 'PEXPIRE' && Math.abs(nowMs - savedMs) > SAME_EXPIRY_MS / 2;

@@ -32,3 +32,6 @@ export function requireExactScores(command: RedisCommand): void {
   if (!/^z(?:add|incrby)$/i.test(name)) return;
   for (const [at, word] of rest.slice(rest.findIndex(isScore)).entries()) if (at % 2 === 0) requireExactDouble(word);
 }
+
+/** Of a score as Redis takes or prints it. */
+export const parseScore = (text: Buffer): number => Number(String(text).replace(/inf(?:inity)?/i, 'Infinity'));
