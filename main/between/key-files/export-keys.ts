@@ -3,6 +3,7 @@
 import type { z } from 'zod';
 import type { KeyExportChunk, KeyExportRequest } from '../../../shared/contract/redis/export.ts';
 import { discardAs } from '../../../shared/errors/discard.ts';
+import type { RedisNode } from '../../../shared/model/redis.ts';
 import { slotOfKey } from '../../../shared/slots.ts';
 import { RedisValue } from '../../backup/redis-data.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -10,13 +11,14 @@ import { trackBufferBytesForGc } from '../../kit/garbage.ts';
 import { walkingKeys, type KeyWalk } from '../../servers/redis/bulk/key-walk.ts';
 import { batchesBySize } from '../../servers/redis/bulk/node-reader.ts';
 import { printableKeyName } from '../../servers/redis/keys/key-name.ts';
+import { literalKeyOfPattern } from '../../servers/redis/keys/key-pattern.ts';
 import { decodeRedisModuleName, RDB_MODULE_TYPE } from '../../servers/redis/rdb/rdb-grammar.ts';
 import { RdbCursor } from '../../servers/redis/rdb/rdb-cursor.ts';
 import type { RedisAccess, RedisCommand } from '../../servers/redis/redis-access.ts';
 import { keysMatching } from '../redis/choose-keys.ts';
 import { MAX_READABLE_BYTES } from './file-key.ts';
 import { KEY_ROWS_HEADER, keyRows } from './key-rows.ts';
-import { readInPages } from './read-in-pages.ts';
+import { readLargeKey } from './read-large-key.ts';
 import { dumpLines, keyLine } from './write-lines.ts';
 
 type Request = Omit<z.output<typeof KeyExportRequest>, 'profileId'>;
@@ -54,17 +56,22 @@ async function* chunksOf(walk: KeyWalk, request: Request, signal: AbortSignal): 
   const { database, pattern, type, slot, format } = request;
   const matches = keysMatching([pattern]);
   const isChosen = (key: Buffer): boolean => matches(key) && (slot === null || slotOfKey(key) === slot);
+  const named = literalKeyOfPattern(pattern);
+  const pagesOf = (node: RedisNode) =>
+    named === null
+      ? walk.pages(node, database, isChosen)
+      : [{ keys: [named].filter((key) => isChosen(key) && walk.owners.of(key) === node.id) }];
   const summary = { keys: 0, omitted: 0, omittedExample: '' };
   let text = format === 'csv' ? KEY_ROWS_HEADER : '';
   for (const node of walk.nodes)
-    for await (const { keys } of walk.pages(node, database, isChosen)) {
+    for await (const { keys } of pagesOf(node)) {
       const sizes = await walk.sizes(database, keys);
       for (const { batch, isLarge } of batchesBySize([...keys.keys()], sizes)) {
         const names = batch.map((index) => keys[index]!);
         const ask = (...commands: RedisCommand[]) =>
           walk.redis.inDatabase(database).pipeline(node.id, commands, { signal });
-        const paged = isLarge ? await readInPages(ask, names[0]!) : undefined;
-        for (const [nth, stored] of (paged === undefined ? await walk.read(database, names) : [paged]).entries()) {
+        const large = isLarge ? await readLargeKey(ask, names[0]!) : undefined;
+        for (const [nth, stored] of (large === undefined ? await walk.read(database, names) : [large]).entries()) {
           if (stored === null) continue;
           const [key, { dump, expiresAtMs }] = [names[nth]!, stored];
           const value = new RedisValue(dump);

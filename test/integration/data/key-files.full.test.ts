@@ -90,11 +90,11 @@ test('an expired key deletes no live one, and a fault in the last line writes no
 });
 
 for (const version of [undefined, 'valkey-9.1'] satisfies (ServerVersion | undefined)[])
-  test(`a large hash, set and sorted set come back exactly without their DUMP, ${onServer(version)}`, async () => {
+  test(`a large string, hash, set and sorted set come back exactly without their DUMP, ${onServer(version)}`, async () => {
     const sides = await Promise.all(
       [0, 1].map(async () => keySpaceOf(servers, [await servers.redisNode(version && { version })])),
     );
-    const [here, there] = sides.map(({ clients }) => clients[0]!);
+    const here = sides[0]!.clients[0]!;
     const own = await commandLineWith(servers, {
       from: { redis: { seeds: sides[0]!.seeds } },
       to: { redis: { seeds: sides[1]!.seeds } },
@@ -109,9 +109,12 @@ for (const version of [undefined, 'valkey-9.1'] satisfies (ServerVersion | undef
     );
     await here.zadd('zset', '-inf', 'first', 'inf', 'last', 1e-300, 'small');
     await here.pexpireat('set', LATER_MS);
+    await here.set('string', randomBytes(5_000_000), 'PXAT', LATER_MS);
     await here.hset('hash', '0', 'expires');
     if (version) await here.call('HPEXPIREAT', 'hash', LATER_MS, 'FIELDS', 1, '0');
     const file = join(own.root, 'large.jsonl');
+    await own.ending(0, ['export-keys', 'string', '--out', join(own.root, 'one.jsonl'), '--profile', 'from']);
+    assert.doesNotMatch(await here.info('commandstats'), /cmdstat_scan/);
     await own.ending(0, ['export-keys', '--out', file, '--profile', 'from']);
     assert.doesNotMatch(await here.info('commandstats'), /cmdstat_dump/);
     await own.run(0, 'to', 'redis.import', `file=${file}`, 'applications=running');

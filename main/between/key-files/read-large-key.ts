@@ -1,10 +1,11 @@
-// Reads a large hash, set or sorted set in pages. Its DUMP would block Redis for about a microsecond per element.
+// Reads a large key without DUMP, which blocks Redis for about 10 ms for each MB.
 
 import { RedisValue } from '../../backup/redis-data.ts';
 import { millisecondsOf, type StoredKey } from '../../servers/redis/bulk/node-reader.ts';
 import { isRedisError } from '../../servers/redis/errors.ts';
 import type { RedisCommand } from '../../servers/redis/redis-access.ts';
-import { scoreBytes } from './file-key.ts';
+import { parseScore } from '../../servers/redis/values/exact-number.ts';
+import { scoreBytes, stringValueOf } from './file-key.ts';
 
 type Ask = (...commands: RedisCommand[]) => Promise<readonly unknown[]>;
 
@@ -12,16 +13,28 @@ const SCANS = { hash: 'HSCAN', set: 'SSCAN', zset: 'ZSCAN' } as const;
 const PAGE_ELEMENTS = '1000';
 const [NO_EXPIRY, MISSING] = [-1, -2];
 
-/**
- * The value has every element that the key held from start to end. Null if the key has gone. Undefined if it is of another type, or if
- * the server refuses a command: DUMP then reads it, or tells why it cannot.
- */
-export async function readInPages(
+/** Null if the key has gone. Undefined for a list or stream, and if the server refuses a command: DUMP then reads it, or tells why not. */
+export async function readLargeKey(
   ask: Ask,
   key: Buffer,
 ): Promise<Pick<StoredKey, 'dump' | 'expiresAtMs'> | null | undefined> {
   const type = String((await ask(['TYPE', key]))[0]);
-  if (type !== 'hash' && type !== 'set' && type !== 'zset') return undefined;
+  const isScanned = type === 'hash' || type === 'set' || type === 'zset';
+  if (!isScanned && type !== 'string') return undefined;
+  const scanned = isScanned ? await scanMembers(ask, key, type) : null;
+  // Redis 6 has only PTTL.
+  const expiries = [['PEXPIRETIME', key], ['PTTL', key], ['TIME']];
+  const [atMs, inMs, now, bytes] = await ask(...expiries, ...(isScanned ? [] : [['GET', key]]));
+  if (scanned === undefined || bytes instanceof Error || typeof inMs !== 'number' || !Array.isArray(now))
+    return undefined;
+  if (inMs === MISSING || atMs === MISSING) return null;
+  const value = Buffer.isBuffer(bytes) ? RedisValue.encoded(stringValueOf(bytes)) : scanned;
+  const expiry = typeof atMs === 'number' ? atMs : inMs < 0 ? inMs : millisecondsOf(now.map(String)) + inMs;
+  return value && { dump: value.dump, expiresAtMs: expiry === NO_EXPIRY ? null : expiry };
+}
+
+/** The value has every element that the key held from start to end. */
+async function scanMembers(ask: Ask, key: Buffer, type: keyof typeof SCANS): Promise<RedisValue | null | undefined> {
   const members = new Map<string, readonly Buffer[]>();
   let hasFieldExpiry = type === 'hash';
   let cursor = '0';
@@ -39,19 +52,11 @@ export async function readInPages(
     else if (times instanceof Error) return undefined;
     for (const [at, name] of names.entries()) {
       const [value, time] = [items[2 * at + 1]!, Array.isArray(times) ? Number(times[at]) : NO_EXPIRY];
-      const parts = type === 'set' ? [] : [type === 'zset' ? scoreBytes(scoreOf(value)) : value];
+      const parts = type === 'set' ? [] : [type === 'zset' ? scoreBytes(parseScore(value)) : value];
       if (time > 0) parts.push(Buffer.from(String(time)));
       if (time !== MISSING) members.set(name.toString('latin1'), parts);
     }
     cursor = String(page[0]);
   } while (cursor !== '0');
-
-  // Redis 6 has only PTTL.
-  const [atMs, inMs, now] = await ask(['PEXPIRETIME', key], ['PTTL', key], ['TIME']);
-  if (typeof inMs !== 'number' || !Array.isArray(now)) return undefined;
-  const value = inMs === MISSING || atMs === MISSING ? null : RedisValue.ofMembers(type, members);
-  const expiry = typeof atMs === 'number' ? atMs : inMs < 0 ? inMs : millisecondsOf(now.map(String)) + inMs;
-  return value && { dump: value.dump, expiresAtMs: expiry === NO_EXPIRY ? null : expiry };
+  return RedisValue.ofMembers(type, members);
 }
-
-const scoreOf = (text: Buffer): number => Number(String(text).replace('inf', 'Infinity'));
