@@ -14,6 +14,7 @@ import { keyFamilyPattern } from '../../servers/redis/keys/key-family.ts';
 import { parseRunbookParameters } from '../../runbooks/engine/planning.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
 import type { ReplacedData } from '../../../shared/model/runs/conclusion.ts';
+import { KEYS_ASKED_FOR_TTL } from '../../../shared/views/redis/stale-caches.ts';
 import { withoutStrayFamilies } from './stray-families.ts';
 import { scanNodeKeys } from '../../servers/redis/keys/scan-node.ts';
 
@@ -26,7 +27,9 @@ type Replaced = ReplacedData & { readonly untilMs: number };
 
 interface ScannedFamily extends KeyFamilyName {
   keys: number;
-  keysWithTtl: number;
+  /** Those that were asked for their TTL, and those of them that have one. */
+  asked: number;
+  expiring: number;
   /** The parts of its first keys that may identify a document. */
   readonly ids: string[];
 }
@@ -50,8 +53,9 @@ export async function findCacheCandidates(
   ]);
   const collectionsWith = (ids: readonly string[]): string[] =>
     replaced.collections.filter((name) => ids.some((id) => known.get(name)?.has(id)));
-  const families = scanned.map(({ ids, ...family }): CacheCandidate => ({
+  const families = scanned.map(({ ids, asked, expiring, ...family }): CacheCandidate => ({
     ...family,
+    keysWithTtl: Math.round((family.keys * expiring) / Math.max(1, asked)),
     ...useOfKeyFamily(uses, family.database, family.pattern),
     namedAfter: replaced.collections.filter((name) =>
       singularWords(family.pattern).includes(singularWords(name.slice(name.indexOf('.') + 1))),
@@ -98,26 +102,25 @@ async function scanFamilies(
   const own = profile.redis?.database;
   const databases = own === undefined ? await databasesInUse(redis, owners, { signal }) : [{ database: own }];
   // A declared family is listed even if a scan of a part of the keys misses it.
-  const families = new Map(
-    declared.map((each): [string, ScannedFamily] => [nameOf(each), { ...each, keys: 0, keysWithTtl: 0, ids: [] }]),
-  );
+  const unseen = (name: KeyFamilyName): ScannedFamily => ({ ...name, keys: 0, asked: 0, expiring: 0, ids: [] });
+  const families = new Map(declared.map((each) => [nameOf(each), unseen(each)]));
   const endMs = performance.now() + GATHER_MS;
   let isWhole = true;
 
-  function count(database: number, key: Buffer, hasTtl: boolean): void {
+  /** True if the key is to be asked for its TTL. */
+  function count(database: number, key: Buffer): boolean {
     const name = { database, pattern: keyFamilyPattern(key) };
-    if (!families.has(nameOf(name)) && families.size < MAX_FAMILIES)
-      families.set(nameOf(name), { ...name, keys: 0, keysWithTtl: 0, ids: [] });
+    if (!families.has(nameOf(name)) && families.size < MAX_FAMILIES) families.set(nameOf(name), unseen(name));
     const family = families.get(nameOf(name));
     isWhole &&= family !== undefined;
-    if (family === undefined) return;
+    if (family === undefined) return false;
     family.keys += 1;
-    family.keysWithTtl += Number(hasTtl);
     const parts =
       family.keys > EXAMPLES
         ? []
         : [/[:/|#{}]/, /[\W_]/].flatMap((separator) => key.toString('utf8', 0, 200).split(separator));
     family.ids.push(...parts.filter((part) => !name.pattern.includes(part)));
+    return family.keys <= KEYS_ASKED_FOR_TTL;
   }
 
   async function scan(database: number, nodeId: string): Promise<void> {
@@ -129,10 +132,15 @@ async function scanFamilies(
       role: 'primary',
       slots: null,
       isUnsized: true,
+      wanted: (key) => count(database, key),
       goesOn: () => performance.now() < endMs,
       onTotals: () => undefined,
       onGroup(_stratum, { names }, facts) {
-        for (const [index, each] of facts.entries()) if (each) count(database, names.at(index), each.ttlMs !== null);
+        for (const [index, each] of facts.entries()) {
+          const family = families.get(nameOf({ database, pattern: keyFamilyPattern(names.at(index)) }))!;
+          if (each === null) family.keys -= 1;
+          else [family.asked, family.expiring] = [family.asked + 1, family.expiring + Number(each.ttlMs !== null)];
+        }
       },
     });
     isWhole &&= sawAll;

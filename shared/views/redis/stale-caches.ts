@@ -9,6 +9,9 @@ import { someOf } from '../../text.ts';
 /** Short, because clients read wrong values meanwhile. The plan shows the load that this puts on MongoDB. */
 const EXPIRE_WITHIN = '10s';
 
+/** Of a larger family, `keysWithTtl` is an estimate. */
+export const KEYS_ASKED_FOR_TTL = 200;
+
 /** The others have only a TTL, writes or a matching number to show, as sessions and locks do. */
 export const isLikelyStale = ({ isCache, standing, namedAfter, idsOf }: CacheCandidate): boolean =>
   isCache || (standing !== 'kept' && namedAfter.length + idsOf.length > 0);
@@ -19,7 +22,9 @@ export function cacheEvidence(family: CacheCandidate): readonly ReturnType<typeo
   return [
     isCache && viewText('stale.marked'),
     standing === 'kept' && viewText(`advice.use.${purpose}`),
-    mayBeOnlyCopy ? viewText('stale.noTtl', { keys }) : viewText('stale.ttl', { keys, keysWithTtl }),
+    mayBeOnlyCopy
+      ? viewText('stale.noTtl', { keys })
+      : viewText(keys > KEYS_ASKED_FOR_TTL ? 'stale.ttlAbout' : 'stale.ttl', { keys, keysWithTtl }),
     idsOf.length > 0
       ? viewText('stale.ids', { names: someOf(idsOf, 3) })
       : namedAfter.length > 0 && viewText('stale.named', { names: someOf(namedAfter, 3) }),

@@ -62,4 +62,11 @@ test('caches are found by name and by id, are remembered, and expire without the
   await waitFor(async () => (await redis.exists('category:7', `page,en:${insertedId}`)) === 0);
   assert.equal(await redis.ttl('category:7:visits'), -1);
   assert.ok((await redis.ttl('session:1')) > 3000);
+
+  await redis.eval("for i = 1, 100000 do redis.call('SET', 'category:' .. i, i) end", 0);
+  await redis.config('RESETSTAT');
+  const { keys, keysWithTtl } = (await find()).find(({ pattern }) => pattern === 'category:*')!;
+  assert.deepEqual([keys, keysWithTtl], [100_000, 0]);
+  const asked = Number(/cmdstat_pttl:calls=(\d+)/.exec(await redis.info('commandstats'))![1]);
+  assert.ok(asked < 5000, 'only some keys of a large family are asked for their TTL');
 });
