@@ -4,10 +4,15 @@ import { randomUUID } from 'node:crypto';
 import { discardAs } from '../../shared/errors/discard.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import { appError } from '../kit/app-error.ts';
+import { monotonicClock } from '../kit/system-clock.ts';
+import { withTimeout } from '../kit/within-time.ts';
 
 const MAX_OPEN = 8;
 /** The server closes an idle cursor after the same time. */
 const IDLE_MS = 10 * 60_000;
+
+/** A command that ended at once would leave its cursor open. The server may be gone, so the wait is short. */
+const CLOSE_MS = 500;
 
 const ERRORS = {
   exports: { tooMany: 'mongo.too-many-exports', closed: 'mongo.export-closed' },
@@ -37,12 +42,11 @@ export class OpenCursors<Chunk> {
     const ended = new AbortController();
     const chunks = start(ended.signal);
     const idle = setTimeout(() => void (entry.isReading || close()), IDLE_MS).unref();
-    const close = this.#lifetime.add(() => {
+    const close = this.#lifetime.add(async () => {
       this.#open.delete(id);
       clearTimeout(idle);
       ended.abort(appError('cancelled', 'terminal.cancelled'));
-      // Nobody waits for a server that may be gone to confirm that its cursor is closed.
-      chunks.return().catch(discardAs('clean-up'));
+      await withTimeout(chunks.return(), { clock: monotonicClock, timeoutMs: CLOSE_MS }).catch(discardAs('clean-up'));
     });
     const entry: OpenCursor<Chunk> = { chunks, idle, close, isReading: false };
     this.#open.set(id, entry);

@@ -1,7 +1,7 @@
 // The documents of a query as the text of a CSV or JSON lines file, chunk by chunk. It reads one batch of the cursor ahead of the
 // text that was taken, and never more.
 
-import type { AbstractCursor, Document } from 'mongodb';
+import type { AbstractCursor, Db, Document, Long } from 'mongodb';
 import type { z } from 'zod';
 import type { ExportChunk, ExportQuery } from '../../../shared/contract/mongo/data.ts';
 import { discardAs } from '../../../shared/errors/discard.ts';
@@ -14,7 +14,7 @@ import { exportHeader } from '../../servers/mongo/import/own-export.ts';
 import { documentEntries } from '../../servers/mongo/values/documents.ts';
 import { DocumentExportFormatter } from '../../servers/mongo/values/export-text.ts';
 import { requireCollectionExists } from './documents.ts';
-import { openCursor, parseMongoQuery } from './query.ts';
+import { DIRECT_READ_PREFERENCE, openCursor, parseMongoQuery } from './query.ts';
 
 /** In characters. Escaped for the wire, a chunk may grow sixfold and must still fit into a frame. */
 const CHUNK_LENGTH = 60_000;
@@ -37,7 +37,7 @@ export async function* exportDocuments(
   const read = (): Batches => {
     // The extra document tells whether more would follow.
     const cursor = openCursor(query, { skip, limit: limit && limit + 1, batchSize: BATCH_DOCUMENTS, signal });
-    return batchesOf(cursor, limit ?? Infinity, () => (progress.hasMore = true));
+    return batchesOf(query.collection.db, cursor, limit ?? Infinity, () => (progress.hasMore = true));
   };
   const writer = new DocumentExportFormatter();
   const omitted = new Set<string>();
@@ -73,13 +73,16 @@ function chunkEnd(text: string): number {
 }
 
 async function* batchesOf(
+  db: Db,
   cursor: AbstractCursor,
   limit: number,
   onMore: () => void,
 ): AsyncGenerator<readonly Buffer[]> {
   const fetch = (): Promise<boolean> => withMongoErrors(String(cursor.namespace), () => cursor.hasNext());
+  let id: Long | undefined;
   try {
     for (let left = limit, next = fetch(); await next;) {
+      id = cursor.id;
       const batch = cursor.readBufferedDocuments() as unknown as Buffer[];
       // The server prepares the next batch while this one is written. A failure comes out where it is awaited.
       next = fetch();
@@ -89,8 +92,14 @@ async function* batchesOf(
       left = Math.max(0, left - batch.length);
       trackBufferBytesForGc(batch.reduce((sum, { length }) => sum + length, 0));
     }
+    id = undefined;
   } finally {
     await cursor.close();
+    // After an abort the driver closes the cursor in the background, which the end of the process would cut short.
+    if (id && !id.isZero())
+      await db
+        .command({ killCursors: cursor.namespace.collection, cursors: [id] }, DIRECT_READ_PREFERENCE)
+        .catch(discardAs('clean-up'));
   }
 }
 

@@ -233,6 +233,9 @@ async function scanShard(scan: ShardScan, work: Work, onPage: () => void): Promi
           }
           if (!isOpen) tally.endGroup();
         },
+        async afterPage(ask) {
+          for (const tally of scan.tallies) await tally.askPassedOver(ask);
+        },
         goesOn() {
           onPage();
           return share >= 1 || seenOf(scan.tallies) < share * totalOf(scan.tallies);

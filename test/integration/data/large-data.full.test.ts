@@ -1,11 +1,15 @@
 // What small questions cost on large data. The servers' own counters are the judge.
 
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { startConsole } from '../../fixtures/console.ts';
 import { mongoOf, redisOf } from '../../fixtures/data/move.ts';
 import { commandLineWith } from '../../fixtures/data/two-sides.ts';
 import { testServers } from '../../fixtures/servers.ts';
+import { waitFor } from '../../fixtures/wait-for.ts';
 
 const servers = await testServers();
 const [node, set] = await Promise.all([servers.redisNode(), servers.mongoSet({ members: [{}] })]);
@@ -86,6 +90,32 @@ test('a sample of many keys asks few of them for their type, and still finds the
   assert.ok(holds.filter(({ kind }) => kind === 'consumer-group').length > 20);
   const sessions = groups.find(({ members }) => members[0] === 'session:*');
   assert.ok(sessions.purpose === 'sessions' && Math.abs(sessions.items - 30_000) < 600);
+});
+
+test('the count of all keys tells the types and TTLs of small families exactly', async () => {
+  await redis.eval(
+    `for i = 1, 26 do
+       local name = 'rare-' .. string.char(96 + i) .. ':'
+       redis.call('SET', name .. 1, i, 'EX', 3600) redis.call('SADD', name .. 2, i) redis.call('RPUSH', name .. 3, i)
+     end`,
+    0,
+  );
+  const { families } = await json('keys');
+  const rare = families.filter(({ pattern }) => pattern.startsWith('rare-'));
+  assert.ok(rare.length > 10);
+  for (const { types, withoutExpiry } of rare)
+    assert.deepEqual([types.toSorted(), withoutExpiry], [['list', 'set', 'string'], { value: 2, margin: 0 }]);
+});
+
+test('an export that is interrupted closes its cursor', async () => {
+  const open = async () => Number((await status()).metrics.cursor.open.total);
+  const words = ['documents', 'shop.orders', '--out', join(desk.root, 'orders.jsonl')];
+  const child = spawn(process.execPath, ['main/cli/marsad.mjs', ...words], { env: desk.env, stdio: 'ignore' });
+  const [ended, before] = [once(child, 'exit'), (await status()).opcounters.getmore];
+  await waitFor(async () => (await status()).opcounters.getmore > before + 2);
+  child.kill('SIGINT');
+  await ended;
+  await waitFor(async () => (await open()) === 0);
 });
 
 test('a sample of many keys asks all those of a family that expires', async () => {

@@ -8,6 +8,8 @@ import { TopKeys, type KeyUsageStats, type KeyWithUsageStats } from './top-keys.
 
 const MAX_FAMILIES = 5_000;
 const MAX_COARSE = 1_000;
+/** So many keys of each family are all asked for their type and expiry, because a sample says little of a small family. */
+const ALL_ASKED = 100;
 
 /** A figure over the groups: what is needed for its sum and for its margin. */
 class Figure {
@@ -73,6 +75,7 @@ export class KeyTally {
   #sizeSquares = 0;
   #inGroup = 0;
   #touched: KeyFamilyTally[] = [];
+  #unasked: (readonly [name: Buffer, family: KeyFamilyTally])[] = [];
   readonly #largest = new TopKeys(({ bytes }) => bytes);
   /** The counter of an LFU policy; 0 is no heat. */
   readonly #hottest = new TopKeys(({ frequency }) => frequency ?? 0);
@@ -125,21 +128,39 @@ export class KeyTally {
   add(names: PackedKeyNames, index: number, facts: KeyUsageStats, every = 1): void {
     this.#inGroup += 1;
     const family = this.#familyOf(names, index);
-    const { keys, bytes, withoutExpiry, types, expiries } = family;
+    const { keys, bytes } = family;
     if (keys.inGroup === 0) this.#touched.push(family);
     keys.add(1);
     bytes.add(facts.bytes);
+    const isAmongFirst = keys.sum + keys.inGroup <= ALL_ASKED;
     if (facts.type !== null) {
-      this.all.asked += every;
-      family.asked += every;
-      family.askedSpread += every * (every - 1);
-      if (facts.ttlMs === null) withoutExpiry.add(every);
-      else expiries[ttlBucketIndex(facts.ttlMs)]! += every;
-      types.set(facts.type, (types.get(facts.type) ?? 0) + 1);
-    }
+      const weight = isAmongFirst ? 1 : every;
+      this.#addAsked(family, facts, weight);
+      if (facts.ttlMs === null) family.withoutExpiry.add(weight);
+    } else if (isAmongFirst) this.#unasked.push([names.at(index), family]);
     this.#largest.add(names, index, facts);
     if (facts.frequency != null) this.#hottest.add(names, index, facts);
     if (facts.idleMs != null) this.#latest.add(names, index, facts);
+  }
+
+  /** Asks for the type and expiry of those first keys of a family that the sample has passed over. */
+  async askPassedOver(ask: (names: readonly Buffer[]) => Promise<readonly (KeyUsageStats | null)[]>): Promise<void> {
+    const unasked = this.#unasked.splice(0);
+    if (unasked.length === 0) return;
+    for (const [index, facts] of (await ask(unasked.map(([name]) => name))).entries()) {
+      const [, family] = unasked[index]!;
+      if (facts !== null) this.#addAsked(family, facts, 1);
+      // Their group has ended.
+      if (facts?.ttlMs === null) for (const each of [family, this.all]) each.withoutExpiry.sum += 1;
+    }
+  }
+
+  #addAsked(family: KeyFamilyTally, { type, ttlMs }: KeyUsageStats, weight: number): void {
+    this.all.asked += weight;
+    family.asked += weight;
+    family.askedSpread += weight * (weight - 1);
+    if (ttlMs !== null) family.expiries[ttlBucketIndex(ttlMs)]! += weight;
+    family.types.set(type!, (family.types.get(type!) ?? 0) + 1);
   }
 
   /** All keys were seen. Those that came or went meanwhile do not turn the count into an estimate. */

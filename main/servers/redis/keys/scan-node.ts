@@ -11,7 +11,7 @@ import { timeoutError } from '../errors.ts';
 import type { KeyScanPipe, RedisAccess, RedisBufferReply, RedisCommand, RedisCommandOptions } from '../redis-access.ts';
 import type { KeyPattern } from './key-pattern.ts';
 import type { KeyUsageStats } from './top-keys.ts';
-import type { PackedKeyNames } from './key-names.ts';
+import { PackedKeyNames } from './key-names.ts';
 import { keySampleStrata, type KeySampleGroup } from './key-pages.ts';
 import { isNonClusterNodeId } from '../../../../shared/model/redis.ts';
 import { isOlderVersion } from '../../../../shared/model/server-version.ts';
@@ -40,6 +40,8 @@ export interface NodeKeyScanOptions {
   onTotals(totals: readonly number[]): void;
   /** `every`: how many keys one stands for whose type and expiry were asked. */
   onGroup(stratum: number, group: KeySampleGroup, facts: readonly (KeyUsageStats | null)[], every: number): void;
+  /** `ask` tells the type and expiry of keys that a brief scan has passed over. */
+  afterPage?(ask: (names: readonly Buffer[]) => Promise<readonly (KeyUsageStats | null)[]>): Promise<void>;
   /** Is asked between two pages. False ends the scan. */
   goesOn(): boolean;
 }
@@ -144,6 +146,7 @@ export async function scanNodeKeys(scan: NodeKeyScanOptions): Promise<boolean> {
         scan.onGroup(page.index, group, facts.slice(at, at + group.names.length), page.every);
         at += group.names.length;
       }
+      await scan.afterPage?.((names) => pipe.unsizedFactsOf([PackedKeyNames.of(...names)]));
     }
   } catch (error) {
     if (signal.aborted) throw appError('cancelled', 'kit.call-cancelled');
