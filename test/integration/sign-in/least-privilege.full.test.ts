@@ -222,7 +222,7 @@ test('a user without any CLUSTER command gets the slot map from redirections', a
     ]);
   assert.equal((await ownersOf('cluster')).length, 3);
   assert.deepEqual(await ownersOf('cluster'), await ownersOf('cluster-client'));
-  assert.match((await marsad('cluster', 'redis-command', 'GET user:1')).stdout, /first/);
+  assert.match((await marsad('cluster', 'redis-command', 'GET user:1')).said, /first/);
 });
 
 test('a replica shows its keys to a user who may not read who its primary is', async () => {

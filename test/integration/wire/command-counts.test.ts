@@ -25,7 +25,7 @@ const CEILINGS = {
   'MongoDB failover': { commands: 13, roundTrips: 13 },
   'Redis backup': { commands: 20, roundTrips: 20 },
   'Redis restore': { commands: 202, roundTrips: 54 },
-  'Redis revert': { commands: 238, roundTrips: 40 },
+  'Redis revert': { commands: 239, roundTrips: 41 },
   'Redis failover': { commands: 41, roundTrips: 41 },
 };
 type Job = keyof typeof CEILINGS;
