@@ -5,7 +5,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { RedisSummary } from '../../../../shared/model/redis.ts';
 import { hasSlot, SLOT_COUNT, slotOfKey, slotsInRanges, toSlotRanges } from '../../../../shared/slots.ts';
-import { isRedisError } from '../errors.ts';
+import { isRedisError, toRedisError } from '../errors.ts';
 import type { RedisBufferReply, RedisEndpoint } from '../redis-access.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
 import type { ClusterNodeLine } from '../reading/parse-cluster-nodes.ts';
@@ -103,11 +103,17 @@ async function readOwners(
   const keys = (keyOfEachSlot ??= findKeyOfEachSlot());
   /** The node's own slots are under the empty address. */
   const slotsByAddress = new Map<string, number[]>();
+  // An error for each of 11,000 redirections would take longer than all the rest, so those to one node share one.
+  const errors = new Map<string, AppError>();
+  function toError(reply: Error): AppError {
+    const kind = reply.message.replace(/^MOVED \d+/, '');
+    return errors.get(kind) ?? errors.set(kind, toRedisError(reply, asked)).get(kind)!;
+  }
   // The first batch has one key, so that a user who may not read it causes only one refusal.
   for (let from = 0, to = 1; from < slots.length; from = to, to += SLOTS_AT_ONCE) {
     const batch = slots.slice(from, to);
     const commands = batch.map((slot) => ['MEMORY', 'USAGE', keys[slot]!]);
-    for (const [index, reply] of (await connection.send(commands, { timeoutMs })).entries()) {
+    for (const [index, reply] of (await connection.send(commands, { timeoutMs, toError })).entries()) {
       const address = !(reply instanceof AppError) || isRedisError(reply, 'ASK') ? '' : reply.details?.['movedTo'];
       if (typeof address !== 'string') return null;
       if (!slotsByAddress.has(address)) slotsByAddress.set(address, []);

@@ -50,6 +50,8 @@ export interface NodeConnectionSettings extends RedisClientSettings {
 export interface SendCommandsOptions {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** Takes the place of `toRedisError` for error replies. */
+  readonly toError?: ((reply: Error) => AppError) | undefined;
 }
 
 export interface NodeConnection {
@@ -68,7 +70,7 @@ export interface NodeConnection {
   close(): Promise<void>;
 }
 
-interface Sending {
+interface Sending extends Pick<SendCommandsOptions, 'toError'> {
   /** The caller has its error, so nothing may be sent for it once the socket opens. */
   isGivenUp: boolean;
   /** The CLIENT ID of the socket, once a change has been sent on it. */
@@ -160,7 +162,7 @@ export function openNodeConnection(
   }
 
   async function send(commands: readonly RedisCommand[], options: SendCommandsOptions) {
-    const sending: Sending = { isGivenUp: false };
+    const sending: Sending = { isGivenUp: false, toError: options.toError };
     try {
       return await inTime((isProxy() ? exchangeWithProxy : exchange)(commands, sending), options);
     } catch (error) {
@@ -207,7 +209,7 @@ export function openNodeConnection(
       noteTurnedAway(error);
       // Only words of the server are an answer; anything else means that the connection broke.
       if (error.name !== 'ReplyError') throw error;
-      return toRedisError(error, endpoint);
+      return sending.toError?.(error) ?? toRedisError(error, endpoint);
     });
   }
 
