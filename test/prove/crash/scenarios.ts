@@ -277,7 +277,6 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
       set: setId,
       databases: DATABASE,
       mode: 'in-place',
-      redisConflict: 'replace',
       keepOld: 'true',
     }),
     victim: mongoPrimary,
