@@ -21,6 +21,7 @@ const PROBES = {
   'CLUSTER REPLICATE': [],
   'CLUSTER SETSLOT': [],
   CONFIG: ['SET'],
+  DUMP: [],
   EVAL: [],
   EXISTS: [],
   'MEMORY USAGE': [],

@@ -55,10 +55,11 @@ export async function* readKeysToSave<Item extends { readonly keys: readonly Buf
   }
 }
 
-/** It sends no DUMP, which would count as a miss. A server that cannot tell refuses the first reading instead, before any write. */
+/** It dumps no key, which would count as a miss. A server that cannot tell refuses the first reading instead, before any write. */
 export async function requireDump(redis: RedisAccess): Promise<void> {
-  if ((await deniedCommands(redis, [['DUMP', 'key']])).length > 0) throw appError('denied', 'redis.undo-needs-dump');
+  const refused = await Promise.all([deniedCommands(redis, [['DUMP', 'key']]), redis.withheld(['DUMP'])]);
   if (redis.isBehindProxy()) throw behindProxyError((await primariesOf(redis))[0]!);
+  if (refused.flat().length > 0) throw appError('denied', 'redis.undo-needs-dump');
 }
 
 const explained = (error: Error | undefined): Error | undefined =>
