@@ -81,7 +81,7 @@ async function survive(rig: Rig, fault: (typeof FAULTS)[number], random: () => n
 
 async function takeThrough({ near, jump, link }: Rig, fault: (typeof FAULTS)[number], afterMs: number): Promise<Run> {
   const copying = Promise.withResolvers<(signal: NodeJS.Signals) => void>();
-  const ended = near.marsad(TAKE, (said, kill) => /^done .*(?:space|room)/im.test(said) && copying.resolve(kill));
+  const ended = near.marsad(TAKE, (said, kill) => /^running .*Copy/m.test(said) && copying.resolve(kill));
   const killConsole = await Promise.race([copying.promise, ended.then(({ stderr }) => assert.fail(stderr))]);
   await sleep(afterMs);
   if (fault === 'console killed') killConsole('SIGKILL');
