@@ -88,7 +88,9 @@ async function drill(meanwhile: typeof whenRestored): Promise<RunState['run']> {
   whenRestored = meanwhile;
   const { hash: planHash } = await app.call('runbooks.plan', request('spare'));
   const { runId } = await app.call('runbooks.start', { ...request('spare'), planHash, confirmation: '', reason: '' });
-  return (await until(runId, ({ run }) => run.endedMs !== null)).run;
+  const { run, undo } = await until(runId, (state) => state.run.endedMs !== null);
+  assert.equal(undo, undefined, 'an undo of the drill would delete the restored keys from the source');
+  return run;
 }
 
 async function assertRefused(into: string, ...why: Parameters<typeof errorPart>): Promise<void> {

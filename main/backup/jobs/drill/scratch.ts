@@ -48,6 +48,8 @@ export function scratchStepContext(context: StepContext, scratch: DrillServers, 
     profile: scratch.profile,
     redis: scratch.redis,
     mongo: scratch.mongo,
+    // An undo acts on the run's own servers, and would delete from them the keys that were restored here.
+    undo: null,
     ...journalInMemory(records),
     output: () => Promise.resolve(),
     // What an inner restore counts is not about the tested backup: one to a point in time has both databases.
