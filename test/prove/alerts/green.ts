@@ -71,7 +71,11 @@ export async function prove(): Promise<ProofResult> {
     async function run(line: string): Promise<void> {
       const words = shellWords(line.replaceAll(/(?<==)\$(\w+)/g, (_, name) => named[name]!));
       const { code, stdout, stderr } = await marsad('run', ...words, '--yes');
-      const lines = `${stderr}${stdout}`.trim().split('\n');
+      // How often a step tells its progress depends on the machine's speed, so only its first line counts.
+      const lines = `${stderr}${stdout}`
+        .trim()
+        .split('\n')
+        .filter((each, at, all) => !(each.startsWith('running') && all[at - 1]?.startsWith('running')));
       const runId = /\brun-\S+/.exec(stdout)?.[0];
       const { findings = [], result = {} } = runId ? await json('runs', 'show', runId) : {};
       Object.assign(named, result, { run: runId });
