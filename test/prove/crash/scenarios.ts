@@ -275,8 +275,10 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'backup.restore': {
     parameters: async ({ setId }) => ({
       set: setId,
+      what: 'all',
       databases: DATABASE,
       mode: 'in-place',
+      redisConflict: 'replace',
       keepOld: 'true',
     }),
     victim: mongoPrimary,
