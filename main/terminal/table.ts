@@ -17,7 +17,7 @@ const GAP = '  ';
 export function formatTable(columns: readonly TerminalColumn[], rows: readonly (readonly string[])[]): string[] {
   if (rows.length === 0) return [];
   const widths = columns.map(({ title }, index) =>
-    Math.max(widthOf(title), ...rows.map((row) => widthOf(row[index] ?? ''))),
+    rows.reduce((widest, row) => Math.max(widest, widthOf(row[index] ?? '')), widthOf(title)),
   );
   const line = (cells: readonly string[]): string =>
     columns
