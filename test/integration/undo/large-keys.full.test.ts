@@ -21,6 +21,7 @@ await redis.eval(
   `for i = 1, 6000 do
      local name = i .. string.rep('x', 1000)
      redis.call('HSET', 'hash', name, i) redis.call('SADD', 'set', name) redis.call('ZADD', 'zset', i, name)
+     redis.call('RPUSH', 'list', name)
    end`,
   0,
 );
@@ -36,6 +37,7 @@ const read = () =>
     redis.call('HPEXPIRETIME', 'hash', 'FIELDS', 1, 'brief'),
     redis.smismember('set', ...NAMES),
     redis.zmscore('zset', ...NAMES),
+    redis.lrange('list', 4, 6),
     ...['HLEN hash', 'SCARD set', 'ZCARD zset', 'PEXPIRETIME set'].map((line) => redis.call(...line.split(' '))),
   ]);
 const dumps = async () => Number(/cmdstat_dump:calls=(\d+)/.exec(await redis.info('commandstats'))?.[1] ?? 0);
@@ -50,6 +52,7 @@ for (const parameters of [
   { key: 'set', element: '\\x00\\xff\\n', names: 'escaped', action: 'remove' },
   { key: 'zset', element: 'a', value: '2.50' },
   { key: 'zset', element: 'a', action: 'remove' },
+  { key: 'list', element: '5', value: 'new' },
 ])
   test(`${Object.values(parameters).join(' ')} is undone and done again without a DUMP`, async () => {
     const before = await read();
@@ -73,6 +76,14 @@ test('the undo keeps what a client has written since, unless the old value is to
   assert.equal(await redis.hget('hash', 'empty'), '2');
   assertDone(await undo(bench, run, { conflict: 'old' }));
   assert.equal(await redis.hget('hash', 'empty'), '');
+});
+
+test('the undo leaves a list alone whose indexes have shifted', async () => {
+  await redis.lset('list', 0, 'new');
+  const run = await edit({ key: 'list', element: '1', value: 'new' });
+  await redis.lpush('list', 'first');
+  assert.equal((await undo(bench, run)).run.status, 'incomplete');
+  assert.deepEqual(await redis.lrange('list', 0, 2), ['first', 'new', 'new']);
 });
 
 test('an edit that declines the undo log keeps the old value nowhere', async () => {

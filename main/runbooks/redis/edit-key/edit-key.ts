@@ -69,7 +69,7 @@ const runbook = defineRunbook({
     const type = String(await ask(['TYPE']));
     const name =
       element === undefined ? Buffer.from(value, format === 'hex' ? 'hex' : 'utf8') : unescapeKeyName(element);
-    return hasElements(type) ? stateOfElement(type, (await readValueWithVersion(ask, type, name)).bytes) : type;
+    return hasElements(type) ? stateOfElement(ask, type, (await readValueWithVersion(ask, type, name)).bytes) : type;
   },
   touches: ({ database }: EditData) => ({ database }),
   intends: ({ action }: EditData) => (['remove', 'expire', 'delete'].includes(action) ? ['removes-keys'] : []),

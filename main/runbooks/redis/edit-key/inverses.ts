@@ -21,7 +21,7 @@ interface EditedKey {
   readonly type: string;
 }
 
-/** Null unless opposite edits can bring back all that the writes replace. A list is left out, because its indexes shift. */
+/** Null unless opposite edits can bring back all that the writes replace. */
 export async function planInverseEdits(
   edited: EditedKey,
   writes: readonly RedisCommand[],
@@ -49,12 +49,12 @@ async function inverseOf({ ask, database, key, type }: EditedKey, write: RedisCo
     ...(before && { ...exactValue(before), compression: 'none' }),
   };
   if (!EditKeyParameters.safeParse(parameters).success) return null;
-  return { runbookId: 'redis.edit-key', parameters, state: hashOfState(stateOfElement(type, after)) };
+  return { runbookId: 'redis.edit-key', parameters, state: hashOfState(await stateOfElement(ask, type, after)) };
 }
 
 function elementWritten([command, ...words]: RedisCommand): { name: Buffer; after: Buffer | null } | null {
   const [first, second] = words.map((word) => Buffer.from(word)) as [Buffer, Buffer];
-  if (command === 'HSET') return { name: first, after: second };
+  if (command === 'HSET' || command === 'LSET') return { name: first, after: second };
   if (command === 'ZADD') return { name: second, after: first };
   if (command === 'SADD') return { name: first, after: first };
   return REMOVING.includes(String(command)) ? { name: first, after: null } : null;
@@ -63,6 +63,9 @@ function elementWritten([command, ...words]: RedisCommand): { name: Buffer; afte
 const exactValue = (bytes: Buffer): { value: string; format: string } =>
   isUtf8(bytes) ? { value: bytes.toString(), format: 'text' } : { value: bytes.toString('hex'), format: 'hex' };
 
-/** Redis spells a score in its own way. */
-export const stateOfElement = (type: string, value: Buffer | null): string | null =>
-  value && (type === 'zset' ? String(parseScore(value)) : value.toString('base64'));
+export async function stateOfElement(ask: SendKeyCommand, type: string, value: Buffer | null): Promise<unknown> {
+  // Redis spells a score in its own way.
+  if (type === 'zset') return value && String(parseScore(value));
+  // In a list of another length, the index may mean another element.
+  return [value?.toString('base64') ?? null, type === 'list' ? await ask(['LLEN']) : null];
+}
