@@ -41,13 +41,14 @@ export const proveRights: Part = async (rig, held) => {
     (await rig.api<{ items: { metadata: { name: string } }[] }>('GET', `/api/v1/namespaces/${namespace}/pods`))
       .items[0];
   await rig.readyPod((await waitFor(firstPod)).metadata.name);
+  let added = 0;
   const add = (place: KubernetesTarget, ...more: string[]) =>
     marsad(
       rig,
       place,
       'connections',
       'add',
-      'Queue',
+      `Queue ${(added += 1)}`,
       'redis/queue',
       '--namespace',
       namespace,
@@ -100,17 +101,16 @@ export const proveRights: Part = async (rig, held) => {
     ['command', place, [process.execPath, ...slowly('of-the-queue')]],
     ['plugin', bySlowPlugin, ['echo', 'of-the-queue']],
   ] as const) {
-    const words = ['connections', 'add', name, 'redis://queue', '--namespace', namespace];
-    const addSlow = (...more: string[]) =>
-      marsad(rig, from, ...words, '--redis-credentials', quoteShellCommand(command), ...more);
-    await addSlow('--untested');
+    const words = ['redis://queue', '--namespace', namespace, '--redis-credentials', quoteShellCommand(command)];
+    const addSlow = (as: string, ...more: string[]) => marsad(rig, from, 'connections', 'add', as, ...words, ...more);
+    await addSlow(name, '--untested');
     await marsad(rig, from, 'connections', 'trust', '--profile', name, '--yes');
     const board = () => marsad(rig, from, 'fleet', '--profile', name);
     const waited = await board();
     assert.match(waited.stdout, /queue:6379/, waited.stdout + waited.stderr);
     assert.doesNotMatch(waited.stdout, /cannot (be read|sign in)/);
     await writeFile(broken, '');
-    const [shown, tested] = await Promise.all([board(), addSlow()]);
+    const [shown, tested] = await Promise.all([board(), addSlow(`${name} again`)]);
     for (const said of [shown, tested])
       assert.match(said.stdout + said.stderr, new RegExp(`credential ${name}.* failed`));
     assert.doesNotMatch(shown.stdout, /total-failure|setTimeout/);
