@@ -14,11 +14,11 @@ import { printableKeyName } from '../../servers/redis/keys/key-name.ts';
 import { literalKeyOfPattern } from '../../servers/redis/keys/key-pattern.ts';
 import { decodeRedisModuleName, RDB_MODULE_TYPE } from '../../servers/redis/rdb/rdb-grammar.ts';
 import { RdbCursor } from '../../servers/redis/rdb/rdb-cursor.ts';
-import type { RedisAccess, RedisCommand } from '../../servers/redis/redis-access.ts';
+import type { RedisAccess } from '../../servers/redis/redis-access.ts';
 import { keysMatching } from '../redis/choose-keys.ts';
 import { MAX_READABLE_BYTES } from './file-key.ts';
 import { KEY_ROWS_HEADER, keyRows } from './key-rows.ts';
-import { readLargeKey } from './read-large-key.ts';
+import { readBatchGently } from './read-large-key.ts';
 import { dumpLines, keyLine } from './write-lines.ts';
 
 type Request = Omit<z.output<typeof KeyExportRequest>, 'profileId'>;
@@ -38,7 +38,7 @@ export async function* exportKeys(
   const walking = walkingKeys([redis], signal, async (walk) => {
     // Text that was handed out cannot be taken back.
     if (hasBegun) throw moved;
-    for await (const chunk of chunksOf(walk, request, signal)) {
+    for await (const chunk of chunksOf(walk, request)) {
       hasBegun = true;
       await writer.write(chunk);
     }
@@ -52,7 +52,7 @@ export async function* exportKeys(
   yield* readable;
 }
 
-async function* chunksOf(walk: KeyWalk, request: Request, signal: AbortSignal): AsyncGenerator<KeyExportChunk> {
+async function* chunksOf(walk: KeyWalk, request: Request): AsyncGenerator<KeyExportChunk> {
   const { database, pattern, type, slot, format } = request;
   const matches = keysMatching([pattern]);
   const isChosen = (key: Buffer): boolean => matches(key) && (slot === null || slotOfKey(key) === slot);
@@ -68,10 +68,7 @@ async function* chunksOf(walk: KeyWalk, request: Request, signal: AbortSignal): 
       const sizes = await walk.sizes(database, keys);
       for (const { batch, isLarge } of batchesBySize([...keys.keys()], sizes)) {
         const names = batch.map((index) => keys[index]!);
-        const ask = (...commands: RedisCommand[]) =>
-          walk.redis.inDatabase(database).pipeline(node.id, commands, { signal });
-        const large = isLarge ? await readLargeKey(ask, names[0]!) : undefined;
-        for (const [nth, stored] of (large === undefined ? await walk.read(database, names) : [large]).entries()) {
+        for (const [nth, stored] of (await readBatchGently(walk, database, names, isLarge)).entries()) {
           if (stored === null) continue;
           const [key, { dump, expiresAtMs }] = [names[nth]!, stored];
           const value = new RedisValue(dump);

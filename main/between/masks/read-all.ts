@@ -9,6 +9,7 @@ import { batchesBySize } from '../../servers/redis/bulk/node-reader.ts';
 import type { KeyPattern } from '../../servers/redis/keys/key-pattern.ts';
 import type { EncodedRdbValue } from '../../servers/redis/rdb/older-form.ts';
 import { decodeDumpPayload } from '../../servers/redis/rdb/restore-payload.ts';
+import { readBatchGently } from '../key-files/read-large-key.ts';
 import { readFound, readInIdOrder } from '../mongo/read-documents.ts';
 import { onMongoOf, type Side } from '../side.ts';
 
@@ -80,11 +81,11 @@ async function readPage(
   sizes: readonly (number | null)[],
   onKey: OnKey,
 ): Promise<void> {
-  for (const { batch } of batchesBySize([...keys.keys()], sizes)) {
+  for (const { batch, isLarge } of batchesBySize([...keys.keys()], sizes)) {
     const own = batch.map((index) => keys[index]!);
     if ((sizes[batch[0]!] ?? 0) > MOST_MASKED_VALUE_BYTES) onKey(own[0]!, null, database);
     else
-      for (const [nth, stored] of (await walk.read(database, own)).entries()) {
+      for (const [nth, stored] of (await readBatchGently(walk, database, own, isLarge)).entries()) {
         if (stored === null) continue;
         trackBufferBytesForGc(stored.dump.length);
         onKey(own[nth]!, decodeDumpPayload(stored.dump), database);

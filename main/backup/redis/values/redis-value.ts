@@ -101,7 +101,25 @@ export class RedisValue {
   static ofMembers(kind: MemberKind, members: RedisMembers): RedisValue | null {
     if (members.size === 0) return null;
     const hasTtl = [...members.values()].some((parts) => parts.length > 1);
-    const writer = new RdbValueWriter(members.size);
+    const built = RedisValue.#written(kind, members, members.size, hasTtl);
+    built.#members = members;
+    return built;
+  }
+
+  /** Joins the DUMPs of parts that share no member. It holds the members of only one part at a time. */
+  static ofParts(kind: MemberKind, dumps: readonly Buffer[]): RedisValue | null {
+    const members = dumps.values().flatMap((dump) => new RedisValue(dump).members);
+    const hasTtl = dumps.some((dump) => HASH_FIELD_TTL_RDB_TYPES.has(dump[0]!));
+    return dumps.length === 0 ? null : RedisValue.#written(kind, members, dumps.length, hasTtl);
+  }
+
+  static #written(
+    kind: MemberKind,
+    members: Iterable<readonly [string, readonly Buffer[]]>,
+    expectedBytes: number,
+    hasTtl: boolean,
+  ): RedisValue {
+    const writer = new RdbValueWriter(expectedBytes);
     for (const [name, [value, expiry]] of members) {
       writer.count().string(Buffer.from(name, 'latin1'));
       if (kind === 'zset') writer.raw(value!);
@@ -109,9 +127,7 @@ export class RedisValue {
       if (hasTtl) writer.raw(Buffer.from(BigInt64Array.of(BigInt(expiry?.toString() ?? -1)).buffer));
     }
     const form = hasTtl ? VALKEY_HASH : { type: RDB_TYPES[kind][0], rdbVersion: 0 };
-    const built = RedisValue.encoded({ ...form, value: writer.finish() });
-    built.#members = members;
-    return built;
+    return RedisValue.encoded({ ...form, value: writer.finish() });
   }
 
   get encoding(): EncodedRdbValue {
