@@ -127,3 +127,8 @@ test('a log gets the last line of progress, even if no other follows it', (t) =>
   t.mock.timers.tick(5000);
   assert.equal(log.read(), 'waiting for a secondary\ndone\n');
 });
+
+test('a table may have more rows than a call may have arguments', () => {
+  const rows = Array.from({ length: 200_000 }, (_, number) => [String(number), 'x']);
+  assert.equal(formatTable([{ title: 'n' }, { title: 'v' }], rows)[1], '0       x');
+});

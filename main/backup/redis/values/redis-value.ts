@@ -108,9 +108,11 @@ export class RedisValue {
 
   /** Joins the DUMPs of parts that share no member. It holds the members of only one part at a time. */
   static ofParts(kind: MemberKind, dumps: readonly Buffer[]): RedisValue | null {
-    const members = dumps.values().flatMap((dump) => new RedisValue(dump).members);
+    function* members(): Generator<readonly [string, readonly Buffer[]]> {
+      for (const dump of dumps) yield* new RedisValue(dump).members;
+    }
     const hasTtl = dumps.some((dump) => HASH_FIELD_TTL_RDB_TYPES.has(dump[0]!));
-    return dumps.length === 0 ? null : RedisValue.#written(kind, members, dumps.length, hasTtl);
+    return dumps.length === 0 ? null : RedisValue.#written(kind, members(), dumps.length, hasTtl);
   }
 
   static #written(
