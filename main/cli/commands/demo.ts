@@ -2,6 +2,7 @@
 // closing the window, ends both.
 
 import type { Command } from 'commander';
+import { discardAs } from '../../../shared/errors/discard.ts';
 import { addJsonOption, runCliSession, type Session } from '../../terminal/session.ts';
 import { openApp } from '../../terminal/app.ts';
 import { terminalWords } from '../../terminal/words.ts';
@@ -43,15 +44,19 @@ async function demo(
   session: Session,
   { open, continuous, keep = false, small = false, monitoring = false }: DemoOptions,
 ): Promise<void> {
-  const [{ startLabWithProgress }, { labStatus }] = await Promise.all([
+  const [{ startLabWithProgress }, { labStatus }, { ensureRendererBuilt }] = await Promise.all([
     import('../start-lab.ts'),
     import('../../lab/lab.ts'),
+    import('../repository.ts'),
   ]);
+  // The lab mostly waits for downloads and elections. A build that fails is tried again, and reported, when the console opens.
+  const screens = ensureRendererBuilt(session.printer).catch(discardAs('tried-again'));
   // In the environment, so that it reaches the desktop's engine and ends with the demo.
   if (continuous)
     process.env[(await import('../../features/continuous/switches.ts')).DEMO_CONTINUOUS_BACKUP_ENV] = 'on';
   const lab = await startLabWithProgress(session, { keep, small });
   try {
+    await screens;
     await showConsole(session, open, monitoring);
   } finally {
     if (!keep) session.printer.note(t('leaving'));
