@@ -15,11 +15,12 @@ import { fillOrders } from './backup/mongo-backup.ts';
 import { FILL_KEYS } from './backup/revert-flush.ts';
 import { median, scaled, showProgress, turns, type BenchRow } from './bench.ts';
 import { readyReplica } from './failover.ts';
-import { memoryRow, openEngine, type BenchEngine, type Measured } from './measured.ts';
+import { memoryRow, openEngine, type BenchEngine, type Measured, type MeasuredRun } from './measured.ts';
 
 const DOCUMENTS = scaled(40_000);
 const KEYS = scaled(120_000);
 const KEYS_AT_ONCE = 10_000;
+const SLOW_STEP_MS = 30;
 /** No job may become slower by a tenth. */
 const BAR = '≤ 1.1×';
 
@@ -34,7 +35,7 @@ interface Scene {
 /** `data` is connected to the replica set and the server with the keys, and `cluster` to a Redis Cluster. */
 type Console = Readonly<Record<'data' | 'cluster', BenchEngine>>;
 
-const JOBS: Readonly<Record<string, (console: Console, scene: Scene) => Promise<Measured>>> = {
+const JOBS: Readonly<Record<string, (console: Console, scene: Scene) => Promise<MeasuredRun>>> = {
   backup: ({ data }) => data.run('backup.take'),
   restore: ({ data }, scene) =>
     bringingBack(scene, async () => {
@@ -73,7 +74,7 @@ export async function* bench(against?: string): AsyncGenerator<BenchRow> {
         for (const [job, run] of Object.entries(JOBS)) {
           const measured = await run(console, scene);
           const cost = `${(measured.ms / 1000).toFixed(1)} s, ${(measured.peakBytes! / 1e6).toFixed(0)} MB`;
-          showProgress(`turn ${turn}, ${side ? against : 'now'}, ${job}: ${cost}`);
+          showProgress(`turn ${turn}, ${side ? against : 'now'}, ${job}: ${cost}; ${slowSteps(measured)}`);
           // The first turn loads the code.
           if (turn > 0) runs[side]!.get(job)!.push(measured);
         }
@@ -91,6 +92,11 @@ export async function* bench(against?: string): AsyncGenerator<BenchRow> {
     await lifetime.dispose();
   }
 }
+
+const slowSteps = ({ stepMs }: MeasuredRun): string =>
+  Object.entries(stepMs)
+    .flatMap(([step, ms]) => (ms >= SLOW_STEP_MS ? `${step} ${Math.round(ms)} ms` : []))
+    .join(', ');
 
 async function prepare(lifetime: Lifetime) {
   const servers = await serversIn(lifetime);
@@ -120,7 +126,7 @@ async function prepare(lifetime: Lifetime) {
   };
 }
 
-async function bringingBack({ mongo, redis }: Scene, work: () => Promise<Measured>): Promise<Measured> {
+async function bringingBack({ mongo, redis }: Scene, work: () => Promise<MeasuredRun>): Promise<MeasuredRun> {
   const digests = async () => [
     (await mongo.db('bench').command({ dbHash: 1 }))['collections'],
     await redis.call('DEBUG', 'DIGEST'),
@@ -132,7 +138,7 @@ async function bringingBack({ mongo, redis }: Scene, work: () => Promise<Measure
 }
 
 /** As in the README: a flush, a bulk update and a drop, reverted by their marks. */
-async function revertAccident(engine: BenchEngine, { mongo, redis }: Scene): Promise<Measured> {
+async function revertAccident(engine: BenchEngine, { mongo, redis }: Scene): Promise<MeasuredRun> {
   const untilSaved = async (): Promise<void> => {
     const atMs = Date.now() + 1000;
     await waitFor(async () => Date.now() - ((await engine.saving()).rpoMs ?? Infinity) > atMs);

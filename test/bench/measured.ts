@@ -25,6 +25,11 @@ export interface Measured {
   readonly peakBytes: number | null;
 }
 
+export interface MeasuredRun extends Measured {
+  readonly outputs: Record<string, string>;
+  readonly stepMs: Record<string, number>;
+}
+
 export const COMPILE_CACHE = fileURLToPath(new URL('../../node_modules/.cache/marsad', import.meta.url));
 const LOOK_EVERY_MS = 10;
 const TICKS_PER_SECOND = 100;
@@ -44,7 +49,7 @@ export interface BenchEngine {
   run(
     runbookId: string,
     parameters?: Readonly<Record<string, string>>,
-  ): Promise<Measured & { readonly outputs: Record<string, string>; readonly stepMs: Record<string, number> }>;
+  ): Promise<MeasuredRun>;
 }
 
 export async function openEngine(lifetime: Lifetime, options: TestProfileOptions, tree?: string): Promise<BenchEngine> {
