@@ -13,7 +13,7 @@ export default defineConfig({
     emptyOutDir: true,
     license: { fileName: 'licenses.json' }, // for packages: the texts of what is bundled
     target: 'es2023',
-    chunkSizeWarningLimit: 800, // the default of 500 kB is meant for a network, and the page comes from this machine
+    chunkSizeWarningLimit: 1000, // the default of 500 kB is meant for a network, and the page comes from this machine
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     // What every start needs is two files instead of eighty, each of which is a round trip through the desktop's main process.
