@@ -46,10 +46,7 @@ export interface BenchEngine {
   compare(request: RpcRequestOf<'compare.watch'>): Promise<Measured & { readonly comparison: Comparison }>;
   /** Suggests and saves the masking rules of that connection. */
   suggestMasks(profileId: string): Promise<Measured & MaskSuggestion>;
-  run(
-    runbookId: string,
-    parameters?: Readonly<Record<string, string>>,
-  ): Promise<MeasuredRun>;
+  run(runbookId: string, parameters?: Readonly<Record<string, string>>): Promise<MeasuredRun>;
 }
 
 export async function openEngine(lifetime: Lifetime, options: TestProfileOptions, tree?: string): Promise<BenchEngine> {
