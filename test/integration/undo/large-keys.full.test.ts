@@ -21,7 +21,7 @@ await redis.eval(
   `for i = 1, 6000 do
      local name = i .. string.rep('x', 1000)
      redis.call('HSET', 'hash', name, i) redis.call('SADD', 'set', name) redis.call('ZADD', 'zset', i, name)
-     redis.call('RPUSH', 'list', name)
+     redis.call('RPUSH', 'list', name) redis.call('XADD', 'stream', '*', 'name', name)
    end`,
   0,
 );
@@ -29,6 +29,7 @@ await redis.hset('hash', 'a', BINARY, 'empty', '', 'brief', 1);
 await redis.call('HPEXPIREAT', 'hash', Date.now() + 86_400_000, 'FIELDS', 1, 'brief');
 await redis.sadd('set', 'a', BINARY);
 await redis.zadd('zset', 0.1, 'a');
+await redis.xgroup('CREATE', 'stream', 'workers', '0');
 
 const NAMES = ['a', 'b', 'empty', 'brief', BINARY];
 const read = () =>
@@ -38,6 +39,7 @@ const read = () =>
     redis.smismember('set', ...NAMES),
     redis.zmscore('zset', ...NAMES),
     redis.lrange('list', 4, 6),
+    redis.xinfo('GROUPS', 'stream'),
     ...['HLEN hash', 'SCARD set', 'ZCARD zset', 'PEXPIRETIME set'].map((line) => redis.call(...line.split(' '))),
   ]);
 const dumps = async () => Number(/cmdstat_dump:calls=(\d+)/.exec(await redis.info('commandstats'))?.[1] ?? 0);
@@ -86,6 +88,25 @@ test('the undo leaves a list alone whose indexes have shifted', async () => {
   assert.deepEqual(await redis.lrange('list', 0, 2), ['first', 'new', 'new']);
 });
 
+for (const count of [20, 21])
+  test(`${count} new members are undone ${count > 20 ? 'from the whole key' : 'one by one'}`, async () => {
+    const [before, dumpsBefore] = [await read(), await dumps()];
+    const rows = JSON.stringify(Array.from({ length: count }, (_, at) => [`added ${at}`]));
+    const run = await edit({ key: 'set', action: 'add', rows });
+    assert.equal(await redis.sismember('set', `added ${count - 1}`), 1);
+    assertDone(await undo(bench, run));
+    assert.deepEqual(
+      [await read(), (await dumps()) > dumpsBefore, warnsOfBlocking(run)],
+      [before, count > 20, count > 20],
+    );
+  });
+
+test('a typed write to a small key does not warn of blocking', async () => {
+  const run = await bench.run('redis.command', { command: 'SET small 1', applications: 'running' });
+  assertDone(run);
+  assert.equal(warnsOfBlocking(run), false);
+});
+
 test('an edit that declines the undo log keeps the old value nowhere', async () => {
   await redis.hset('hash', 'b', 'personal data');
   const run = await edit({ key: 'hash', element: 'b', action: 'remove', losingCopy: 'discard-without-backup' });
@@ -99,10 +120,15 @@ for (const [id, parameters, most] of [
   ['edit-key', { key: 'set', action: 'expire', ttl: '1h' }, 1],
   ['edit-key', { key: 'zset', action: 'delete' }, 2],
   ['delete-keys', { pattern: '*set' }, 4],
+  ['command', { command: 'DEL absent list' }, 4],
+  ['consumer-group', { key: 'stream', group: 'workers', action: 'delete' }, 3],
 ])
   test(`${id} ${Object.values(parameters).join(' ')} needs the whole key, and its plan says so`, async () => {
     const [before, dumpsBefore] = [await read(), await dumps()];
-    const run = await bench.run(`redis.${id}`, { ...parameters, applications: 'running' });
+    const run = await bench.run(
+      `redis.${id}`,
+      id === 'consumer-group' ? parameters : { ...parameters, applications: 'running' },
+    );
     assertDone(run);
     assert.ok((await dumps()) - dumpsBefore <= most);
     assert.ok(warnsOfBlocking(run));

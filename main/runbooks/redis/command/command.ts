@@ -28,7 +28,7 @@ import type { ServerName } from '../nodes/meeting.ts';
 import { commandDatabaseScope, keysChangedBy, keysToSave } from './scope.ts';
 import type en from './en.json';
 import { namingApplications, changingKeys } from '../../applications/affected-runbook.ts';
-import { sendChange } from '../edit-key/one-key.ts';
+import { largestOfKeys, sendChange } from '../edit-key/one-key.ts';
 
 const text = textsOf<typeof en>();
 
@@ -56,7 +56,11 @@ const runbook = defineRunbook({
       healsRedis: HEALING.includes(redisCommandName(parseRedisCommandLine(command))),
     }),
   },
-  undo: { saves: ({ command }: CommandData) => keysToSave(parseRedisCommandLine(command)).length > 0 && 'redis' },
+  undo: {
+    saves: ({ command }: CommandData) => keysToSave(parseRedisCommandLine(command)).length > 0 && 'redis',
+    largestKey: (context, { command, database }: CommandData) =>
+      largestOfKeys(context, database, keysToSave(parseRedisCommandLine(command))),
+  },
   touches: ({ database, isServerWide }: CommandData) => ({ database: isServerWide ? undefined : database }),
   intends: ({ command }: CommandData) => [
     'removes-keys',

@@ -37,6 +37,7 @@ import {
   type GroupTarget,
   type OpenedStream,
 } from '../streams/parts.ts';
+import { largestOfKeys } from '../edit-key/one-key.ts';
 import type en from './en.json';
 import type streamsEn from '../streams/en.json';
 
@@ -62,6 +63,7 @@ export const redisConsumerGroupRunbook = defineRunbook({
   undo: {
     // No command brings back the pending entries of a deleted group.
     saves: ({ action }: GroupData) => action === 'delete' && 'redis',
+    largestKey: (context, { database, key }: GroupData) => largestOfKeys(context, database, [unescapeKeyName(key)]),
     inverses(data: GroupData, context) {
       if (data.action === 'create') return [offerOn(data, 'delete', ID, { action: 'delete' })];
       return data.action === 'move' ? keptWaysBack(data, context) : [];

@@ -1,6 +1,7 @@
 // What the runbooks that change one key share: finding the key, and sending commands to its primary.
 
 import { formatAddress } from '../../../../shared/address.ts';
+import { keyName } from '../../../servers/redis/keys/key-name.ts';
 import type { RedisBufferReply, RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { formatRedisCommandLine } from '../../../servers/redis/typed/typed-command.ts';
 import { insertKeyArgument } from '../../../servers/redis/values/versions.ts';
@@ -51,6 +52,14 @@ export async function sendChange(
   if (undo === null || change.keys.length === 0) return ask([change.command]);
   await using reader = await KeyReader.open(redisOf(context), signal);
   return await sendSavingKeys({ save: undo.saveKeys, reader, database, clock, ask }, [change]);
+}
+
+/** What `RunbookUndo.largestKey` answers for a run that names its keys. */
+export async function largestOfKeys(context: RunbookContext, database: number, keys: readonly Buffer[]) {
+  await using reader = await KeyReader.open(redisOf(context), context.signal);
+  const sizes = (await reader.sizes(database, keys)).map((bytes) => bytes ?? 0);
+  const bytes = Math.max(...sizes);
+  return { key: keyName(keys[sizes.indexOf(bytes)]!).text, bytes };
 }
 
 export function keyMeant(
