@@ -18,6 +18,7 @@ export { readSnapshotInventory } from './redis/definitions/in-backup.ts';
 export { listLibraries } from './redis/definitions/libraries.ts';
 export { peekModuleItems } from './redis/definitions/module-items.ts';
 export { describeSearchIndexes, listSearchIndexes, readCompactionRules } from './redis/definitions/on-server.ts';
+export { MembersDigest } from './redis/rdb/value-digest.ts';
 export { getOrCreateKeyFamily } from './redis/restore/keys.ts';
 export { HeldQueues, mayHoldJobs } from './redis/restore/whole-queues.ts';
 export { digestOfDump, digestOfLongDump, valueParts, versionOfDumpedType } from './redis/values/dump-digest.ts';

@@ -24,6 +24,7 @@ import {
 } from '../../backup/redis-data.ts';
 import { monotonicClock } from '../../kit/system-clock.ts';
 import { differenceKindOf, Findings, type CompareOptions, type Part } from '../findings.ts';
+import { digestLargeKey } from '../key-files/read-large-key.ts';
 import type { Side } from '../side.ts';
 import { Suspects, type Repairs, type Reread, type SuspectList } from '../suspects.ts';
 import {
@@ -196,7 +197,7 @@ async function compareDatabase(
 async function readLarge(reader: KeyWalk, database: number, key: Buffer): Promise<readonly (ComparedKey | null)[]> {
   const read = async (stored: LargeStoredKey | null): Promise<ComparedKey | null> =>
     stored && { expiresAtMs: stored.expiresAtMs, dump: null, large: await readLargeValue(stored) };
-  return [await reader.readLarge(database, key, read)];
+  return [(await digestLargeKey(reader, database, key)) ?? (await reader.readLarge(database, key, read))];
 }
 
 async function compareDefinitions(

@@ -1,10 +1,11 @@
-// The terminal shows where two long values differ.
+// The terminal shows where two long values differ, and a large key is compared without blocking Redis.
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { deflateSync } from 'node:zlib';
 import type { Comparison } from '../../../shared/contract/compare.ts';
+import { commandLineWith } from '../../fixtures/data/two-sides.ts';
 import { environmentOf, storeProfiles } from '../../fixtures/processes/command-line.ts';
 import { commandRunner } from '../../fixtures/processes/command-runner.ts';
 import { sentence } from '../../fixtures/sentence.ts';
@@ -50,4 +51,37 @@ test('a comparison shows a late difference, and says when only the bytes differ'
     ['item:repacked'],
   );
   assert.match(differences.find(({ name }) => name === 'item:longer')!.here!, /^[^…]{20000}…$/);
+});
+
+test('large hashes and sets are compared without DUMP, and alike if one side may only use DUMP', async () => {
+  const nodes = await Promise.all([0, 1].map(() => servers.redisNode({ version: 'redis-8.8' })));
+  const [own, other] = nodes.map((node) => node.connect());
+  const laterMs = Date.now() + 86_400_000;
+  for (const redis of [own, other]) {
+    servers.lifetime.add(() => redis.disconnect());
+    await redis.eval(
+      `for i = 1, 6000 do
+         local name = i .. string.rep('x', 1000)
+         redis.call('HSET', 'hash', name, i) redis.call('SADD', 'set', name) redis.call('ZADD', 'zset', i / 3, name)
+       end`,
+      0,
+    );
+    await redis.zadd('zset', '-inf', 'least', '-0', 'zero');
+    await redis.hset('hash', 'brief', 1);
+    await redis.call('HPEXPIREAT', 'hash', laterMs, 'FIELDS', 1, 'brief');
+  }
+  const [a, b] = nodes.map(({ port }) => ({ redis: { seeds: [`127.0.0.1:${port}`] } }));
+  const { compare } = await commandLineWith(servers, { a, b });
+  const differing = async (code) =>
+    (await compare(code, 'a', 'b', '--settle', '0s')).differences.map(({ name }) => name);
+
+  assert.deepEqual(await differing(0), []);
+  await other.call('ACL', 'SETUSER', 'default', '-hscan', '-sscan', '-zscan');
+  assert.deepEqual(await differing(0), []);
+  await other.call('ACL', 'SETUSER', 'default', '+@all');
+  await other.call('HPERSIST', 'hash', 'FIELDS', 1, 'brief');
+  await other.pexpireat('set', laterMs);
+  await other.zincrby('zset', 1e-9, 'zero');
+  assert.deepEqual((await differing(8)).toSorted(), ['hash', 'set', 'zset']);
+  assert.doesNotMatch(await own.info('commandstats'), /cmdstat_dump:calls=[1-9]/);
 });

@@ -151,18 +151,43 @@ function* inOrder(kind: string, elements: RdbElements): RdbParseGenerator<Buffer
   return whole.digest();
 }
 
-function* anyOrder(kind: string, elements: RdbElements<readonly Buffer[]>, asOfMs: number): RdbParseGenerator<Buffer> {
-  const whole = new ContentHash('sha256');
-  let isAlive = false;
+type UnorderedKind = 'hash' | 'set' | 'sorted set';
+
+function* anyOrder(
+  kind: UnorderedKind,
+  elements: RdbElements<readonly Buffer[]>,
+  asOfMs: number,
+): RdbParseGenerator<Buffer> {
+  const whole = new MembersDigest(kind, asOfMs);
   for (const parts of elements) {
     if (parts === NEED_MORE_BYTES) yield NEED_MORE_BYTES;
-    else if (parts.length < 3 || Number(parts[2]) > asOfMs) {
-      whole.add(concatLengthPrefixed(parts));
-      isAlive = true;
-    }
+    else whole.add(parts);
   }
-  if (!isAlive && asOfMs > 0) return EXPIRED_VALUE_DIGEST;
-  return createHash('sha256').update(kind).update(whole.toString()).digest();
+  return whole.digest();
+}
+
+/** The digest of a hash, set or sorted set whose members come one by one, in any order. */
+export class MembersDigest {
+  readonly #members = new ContentHash('sha256');
+  readonly #kind: UnorderedKind;
+  readonly #asOfMs: number;
+  #isAlive = false;
+
+  constructor(kind: UnorderedKind, asOfMs: number) {
+    [this.#kind, this.#asOfMs] = [kind, asOfMs];
+  }
+
+  /** The parts are the name, the value or score, and a field's expiry. */
+  add(parts: readonly Buffer[]): void {
+    if (parts.length > 2 && Number(parts[2]) <= this.#asOfMs) return;
+    this.#members.add(concatLengthPrefixed(parts));
+    this.#isAlive = true;
+  }
+
+  digest(): Buffer {
+    if (!this.#isAlive && this.#asOfMs > 0) return EXPIRED_VALUE_DIGEST;
+    return createHash('sha256').update(this.#kind).update(this.#members.toString()).digest();
+  }
 }
 
 /** Puts its length before each part, so that no two lists of parts give the same bytes. */
