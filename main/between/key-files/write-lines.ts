@@ -27,8 +27,9 @@ function scoreText(score: number): string {
   return score > 0 ? '"inf"' : '"-inf"';
 }
 
-export function streamEntriesText({ stream }: RedisValue): string {
-  const entries = stream!.entries.map(
+export function streamEntriesText(value: RedisValue): string {
+  const entries = Array.from(
+    value.streamEntries(),
     ({ id, fields }) => `["${formatStreamId(id)}",[${fields.map(bytesText).join()}]]`,
   );
   return `[${entries.join()}]`;

@@ -171,6 +171,15 @@ export class RedisValue {
     return (this.#stream = stream);
   }
 
+  /** The entries of a stream, one at a time. Together they take many times the memory of its DUMP. */
+  *streamEntries(): Generator<StreamEntry> {
+    const parts = { entries: [] as StreamEntry[], lastId: 0n, groups: new Map<string, bigint>() };
+    for (const element of readRdbStreamElements(this.#cursor(), this.dump[0]!, true, parts)) {
+      whole(element);
+      if (parts.entries.length > 0) yield parts.entries.pop()!;
+    }
+  }
+
   /** When the last field of a hash expires, and the key with it. Infinity for any other value. */
   get lastFieldExpiryMs(): number {
     if (this.isOpaque || !HASH_FIELD_TTL_RDB_TYPES.has(this.dump[0]!)) return Infinity;
