@@ -35,7 +35,7 @@ export function testFilesOf(suite: Suite): string[] {
  */
 const JOB_PATTERNS = {
   recovery: /^main\/backup\/|^test\/integration\/(?:backup|restore|revert|continuous)\/|\/proofs-recovery-/,
-  core: /\/(?:cli|cli-runs|redis-slots|stray-keys|behaviours|ssh-tunnel|recorder|readme|first-hour|redis-insight|alerts|harm-check|lease|runbook-files|incident|lag-suspects|loading|install|scorecard|redis-ask|key-guards|proofs-core|masked-refresh|masked-refresh-edges|refresh-source|unmasked|slot-failovers|failover-killed|there-and-back|large-data|take-over|shared-backups|fleet-profiles|key-files|inventory|permissions|serve-metrics)\.full\.|^test\/integration\/(?:undo\/|team\/history\.)/,
+  core: /\/(?:cli|cli-runs|redis-slots|stray-keys|behaviours|readme|first-hour|alerts|harm-check|lease|runbook-files|loading|install|redis-ask|key-guards|proofs-core|masked-refresh|unmasked|slot-failovers|failover-killed|there-and-back|key-files|inventory|permissions|serve-metrics)\.full\.|^test\/integration\/(?:undo\/|team\/history\.)/,
   proofs: /\/proofs-/,
   stories: /\.spec\.ts$/,
   systems: /^/,
