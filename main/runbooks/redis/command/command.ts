@@ -58,8 +58,11 @@ const runbook = defineRunbook({
   },
   undo: {
     saves: ({ command }: CommandData) => keysToSave(parseRedisCommandLine(command)).length > 0 && 'redis',
-    largestKey: (context, { command, database }: CommandData) =>
-      largestOfKeys(context, database, keysToSave(parseRedisCommandLine(command))),
+    largestKey: (context, { node, command, database }: CommandData) =>
+      largestOfKeys(
+        (asked) => redisOf(context).inDatabase(database).commandBuffer(node.id, asked),
+        keysToSave(parseRedisCommandLine(command)),
+      ),
   },
   touches: ({ database, isServerWide }: CommandData) => ({ database: isServerWide ? undefined : database }),
   intends: ({ command }: CommandData) => [

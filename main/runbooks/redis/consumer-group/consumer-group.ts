@@ -37,7 +37,7 @@ import {
   type GroupTarget,
   type OpenedStream,
 } from '../streams/parts.ts';
-import { largestOfKeys } from '../edit-key/one-key.ts';
+import { sizeOfNamedKey } from '../edit-key/one-key.ts';
 import type en from './en.json';
 import type streamsEn from '../streams/en.json';
 
@@ -63,7 +63,7 @@ export const redisConsumerGroupRunbook = defineRunbook({
   undo: {
     // No command brings back the pending entries of a deleted group.
     saves: ({ action }: GroupData) => action === 'delete' && 'redis',
-    largestKey: (context, { database, key }: GroupData) => largestOfKeys(context, database, [unescapeKeyName(key)]),
+    largestKey: sizeOfNamedKey,
     inverses(data: GroupData, context) {
       if (data.action === 'create') return [offerOn(data, 'delete', ID, { action: 'delete' })];
       return data.action === 'move' ? keptWaysBack(data, context) : [];

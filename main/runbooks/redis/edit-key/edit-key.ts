@@ -24,7 +24,7 @@ import { BLOCKING_KEY_BYTES } from '../../runs/undoable.ts';
 import { bytesOfName } from '../matching-keys/names.ts';
 import { compareAndSetCommand } from './compare-and-write.ts';
 import { planInverseEdits, stateOfElement } from './inverses.ts';
-import { commandText, connectionFor, keyMeant } from './one-key.ts';
+import { commandText, connectionFor, keyMeant, sizeOfNamedKey } from './one-key.ts';
 import { KEY_EDIT_ACTIONS, EditKeyParameters, planKeyEdit } from './plan.ts';
 import { changingKeys, namingApplications } from '../../applications/affected-runbook.ts';
 import type en from './en.json';
@@ -59,10 +59,7 @@ const runbook = defineRunbook({
   undo: {
     saves: ({ inverses }: EditData) => inverses === undefined && 'redis',
     inverses: ({ inverses = [] }: EditData) => inverses,
-    async largestKey(context, { database, key: escaped }: EditData) {
-      const key = unescapeKeyName(escaped);
-      return { key: keyName(key).text, bytes: await sizeOf((await senderFor(context, database, key)).ask) };
-    },
+    largestKey: sizeOfNamedKey,
   },
   async stateOf(context, { key = '', database, element, value = '', format }) {
     const { ask } = await senderFor(context, Number(database), unescapeKeyName(key));

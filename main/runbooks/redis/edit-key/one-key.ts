@@ -1,7 +1,8 @@
 // What the runbooks that change one key share: finding the key, and sending commands to its primary.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { keyName } from '../../../servers/redis/keys/key-name.ts';
+import { isServerFailure, unknownIf } from '../../../kit/evidence.ts';
+import { keyName, unescapeKeyName } from '../../../servers/redis/keys/key-name.ts';
 import type { RedisBufferReply, RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { formatRedisCommandLine } from '../../../servers/redis/typed/typed-command.ts';
 import { insertKeyArgument } from '../../../servers/redis/values/versions.ts';
@@ -54,12 +55,17 @@ export async function sendChange(
   return await sendSavingKeys({ save: undo.saveKeys, reader, database, clock, ask }, [change]);
 }
 
-/** What `RunbookUndo.largestKey` answers for a run that names its keys. */
-export async function largestOfKeys(context: RunbookContext, database: number, keys: readonly Buffer[]) {
-  await using reader = await KeyReader.open(redisOf(context), context.signal);
-  const sizes = (await reader.sizes(database, keys)).map((bytes) => bytes ?? 0);
+/** What `RunbookUndo.largestKey` answers for a run that names its keys. A size that the server does not tell counts as 0. */
+export async function largestOfKeys(send: (command: RedisCommand) => Promise<unknown>, keys: readonly Buffer[]) {
+  const asking = keys.map((key) => send(['MEMORY', 'USAGE', key]).catch(unknownIf(isServerFailure)));
+  const sizes = (await Promise.all(asking)).map(Number);
   const bytes = Math.max(...sizes);
   return { key: keyName(keys[sizes.indexOf(bytes)]!).text, bytes };
+}
+
+export async function sizeOfNamedKey(context: RunbookContext, named: { database: number; key: string }) {
+  const key = unescapeKeyName(named.key);
+  return largestOfKeys((await connectionFor(context, named.database, key)).send, [key]);
 }
 
 export function keyMeant(
