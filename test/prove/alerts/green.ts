@@ -95,9 +95,9 @@ export async function prove(): Promise<ProofResult> {
       return found?.length === 3 && found;
     });
     await run(`backup.revert mark=${marks.join()}`);
-    const seen = new Set<string>();
+    const seen = new Map<string, string>();
     for (let second = 0; second < 45; second += 1, await delay(1000))
-      if (second > 4) for (const id of problemsNow()) seen.add(id);
+      if (second > 4) for (const id of problemsNow()) seen.set(id, `${id}, until ${second} s after the revert`);
 
     const nodes = Object.values(fleet.redisNodes);
     const first = nodes.find(({ ranges }) => ranges[0]?.from === 0)!;
@@ -105,7 +105,11 @@ export async function prove(): Promise<ProofResult> {
     named['primary'] = nodes.find(({ id, ranges }) => ranges.length > 0 && id !== first.id)!.id;
     for (const line of DAILY_WORK.trim().split('\n')) await run(line);
     await delay(60_000);
-    const problems = [...seen, ...problemsNow(), ...(await json('fleet')).problems.map(({ id }) => id)];
+    const problems = [
+      ...seen.values(),
+      ...problemsNow().map((id) => `${id}, at the end`),
+      ...(await json('fleet')).problems.map(({ id }) => `${id}, in marsad fleet`),
+    ];
 
     const failed = rows.filter((row) => row.at(-1) !== '').length;
     return {
