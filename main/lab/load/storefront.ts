@@ -44,7 +44,8 @@ export function openStorefront(shop: ShopContext): ShopApplication {
 /** Cache-aside: the cache first, then the database, whose answer is kept for a while. */
 async function browse(redis: Cluster, { mongo, random, products }: ShopContext): Promise<void> {
   const warm = precachedProductCount(products);
-  const isHit = random.next() < 0.89 + 0.05 * Math.sin((Date.now() / HIT_WAVE_MS) * 2 * Math.PI);
+  // The trough stays clear of the limit of the hit rate, or a short reading of a healthy lab would find a problem.
+  const isHit = random.next() < 0.93 + 0.03 * Math.sin((Date.now() / HIT_WAVE_MS) * 2 * Math.PI);
   const productId = sampleProductId(isHit ? random.skewed(warm) : warm + random.integer(0, products - warm - 1));
   const key = `product:${productId}`;
   if ((await redis.get(key)) !== null || !mongo) return;
