@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { cacheTotals } from '../../../shared/readings/cache-totals.ts';
 import { commandCalls } from '../../fixtures/network/command-calls.ts';
 import { PROFILE_ID as profileId, runRunbook, startConsole } from '../../fixtures/console.ts';
-import { testServers } from '../../fixtures/servers.ts';
+import { STEADY_CLUSTER, testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
 const KEYS = 20_000;
@@ -72,4 +72,28 @@ test('a key scan, a backup and a key runbook of another console change neither h
   assert.ok((troubles![0]?.count ?? 0) <= 3, JSON.stringify(troubles));
   const senderOf = (name: string) => rows.find(({ command }) => command.startsWith(name))?.sender;
   assert.deepEqual(['GET', 'PTTL', 'MEMORY'].map(senderOf), ['applications', 'both', 'tools']);
+});
+
+test('a sample of the keys, slot by slot, gives an unused cache no hit rate', async () => {
+  const cluster = await servers.redisCluster({ version: 'redis-8.8', replicasPerPrimary: 0, ...STEADY_CLUSTER });
+  const clients = cluster.nodes.map((each) => each.connect());
+  for (const client of clients) {
+    servers.lifetime.add(() => client.disconnect());
+    // Each node refuses the keys of the others.
+    await client.pipeline(Array.from({ length: 6000 }, (_, index) => ['set', `cart:${index}`, 'x'])).exec();
+  }
+  const { app } = await startConsole({
+    lifetime: servers.lifetime,
+    folder: join(servers.folder, 'of-cluster'),
+    redisSeeds: cluster.seeds,
+  });
+  const seen: ReturnType<typeof cacheTotals>[] = [];
+  const onState = (fleet) => seen.push(cacheTotals(fleet));
+  servers.lifetime.add(app.watch('fleet.watch', { profileId }, { onState, onEnd: () => undefined }));
+  await waitFor(() => typeof seen.at(-1)?.opsPerSecond === 'number');
+
+  await app.call('applications.read', { profileId, isWatched: false });
+  assert.ok((await commandCalls(clients[0], 'type')) > 1000);
+  await waitFor(() => seen.at(-1)!.leftOutMs > 0 || seen.at(-1)!.hitRatio !== null);
+  assert.equal(seen.at(-1)!.hitRatio, null);
 });

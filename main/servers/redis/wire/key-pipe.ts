@@ -11,6 +11,7 @@ import { openPipelineSocket } from './command-pipe.ts';
 import { KeyScanReplyReader, type KeyScanReply } from './key-replies.ts';
 import { KeyCommandEncoder } from './key-questions.ts';
 import { encodeRespCommand, encodeRespCommands, RespErrorReply } from './resp.ts';
+import { createOwnTrafficMarker, OWN_TRAFFIC_MARKER_COMMAND } from './work-mark.ts';
 
 /** What a node answers about a key that has moved away. */
 const ELSEWHERE = ['MOVED', 'ASK', 'TRYAGAIN'];
@@ -48,6 +49,8 @@ export async function openKeyScanPipe(
     for (const reply of replies) if (reply instanceof RespErrorReply) throw refused(reply);
     return replies;
   }
+
+  const markWork = createOwnTrafficMarker(() => ask([[OWN_TRAFFIC_MARKER_COMMAND]]));
 
   async function figuresOf(question: 'frequency' | 'idleTime', names: readonly PackedKeyNames[], every = 1) {
     const first = Math.floor(Math.random() * every);
@@ -118,6 +121,8 @@ export async function openKeyScanPipe(
       return facts;
     },
     async unsizedFactsOf(names) {
+      // Without MEMORY USAGE beside them, these lookups would pass for an application's.
+      markWork();
       for (const some of names) {
         for (let index = 0; index < some.length; index += 1) {
           questions.add('type', some, index);

@@ -13,6 +13,7 @@ export const VALUE_SAMPLE_COMMANDS = ['GETRANGE', 'HRANDFIELD'];
 /** Commands on keys that applications send, too. The others that Marsad sends, such as DUMP, need no marker. */
 export const SHARED_KEY_LOOKUP_COMMANDS = [
   ...['TYPE', 'PTTL', 'PEXPIRETIME', 'EXISTS'],
+  ...['HSCAN', 'SSCAN', 'ZSCAN', 'HPEXPIRETIME'],
   ...KEY_LENGTH_COMMANDS,
   ...VALUE_SAMPLE_COMMANDS,
 ];
