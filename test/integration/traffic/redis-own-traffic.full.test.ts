@@ -96,4 +96,9 @@ test('a sample of the keys, slot by slot, gives an unused cache no hit rate', as
   assert.ok((await commandCalls(clients[0], 'type')) > 1000);
   await waitFor(() => seen.at(-1)!.leftOutMs > 0 || seen.at(-1)!.hitRatio !== null);
   assert.equal(seen.at(-1)!.hitRatio, null);
+  const report = await app.call('redis.cacheReport', { profileId });
+  assert.deepEqual(
+    report.servers.map(({ hits }) => hits),
+    [0, 0, 0],
+  );
 });

@@ -136,7 +136,7 @@ export function marsadCausedErrorCount(info: RedisInfo): number {
   return stats.reduce((sum, { failed }) => sum + (failed ?? 0), 0);
 }
 
-/** Marsad asks for about so many keys with one SCAN, and moves at most so many with one MIGRATE. */
+/** Marsad asks for about so many keys with one SCAN or GETKEYSINSLOT, and moves at most so many with one MIGRATE. */
 const KEYS_PER_CALL = 1000;
 /** A restore asks whether a key exists in its plan, in its check and in its verification. */
 const EXISTS_PER_RESTORE = 3;
@@ -151,7 +151,7 @@ export function hitsAndMissesSinceStart(info: RedisInfo): KeyspaceHitsAndMisses 
   const { mark, size, inspection, restore, migrate } = calls ?? NO_CALLS;
   const callsOf = (name: string): number => callsIn(info, name);
   // Applications send TYPE and PTTL, too. Marsad sends no more of them than it has measured, listed, dumped or restored keys.
-  const listed = size + callsOf('scan') * KEYS_PER_CALL;
+  const listed = size + (callsOf('scan') + callsOf('cluster|getkeysinslot')) * KEYS_PER_CALL;
   const types = Math.min(callsOf('type'), listed);
   const expiries = Math.min(callsOf('pttl') + callsOf('pexpiretime'), listed + restore + callsOf('dump'));
   const callsOfAll = (names: readonly string[]) => names.reduce((sum, name) => sum + callsOf(name.toLowerCase()), 0);
