@@ -100,7 +100,7 @@ function contentOf(written: EncodedRdbValue): unknown {
   const kind = redisKindOfRdbType(written.type);
   if (kind === 'other') return null;
   if (kind === 'stream')
-    return RedisValue.encoded(written).stream!.entries.map(({ fields }) =>
+    return Array.from(RedisValue.encoded(written).streamEntries(), ({ fields }) =>
       fields.flatMap((name, at) => (at % 2 === 0 ? new Map([[String(name), String(fields[at + 1])]]) : [])),
     );
   const elements = [...partsOf(openRdbCollection(written))];
