@@ -24,6 +24,8 @@ const LONGEST_PAUSE_MS = 2_000;
 /** A connection on which nothing comes for so long is asked for a sign of life, and given up when there is none. */
 const QUIET_MS = 5_000;
 const MAX_UNANSWERED = 3;
+/** Enough for a second attempt after an opening that hangs. */
+const FIRST_CONNECTION_MS = 12_000;
 
 export const engineConnectionStore = createStore<EngineConnectionState>(() => ({
   status: 'connecting',
@@ -31,6 +33,8 @@ export const engineConnectionStore = createStore<EngineConnectionState>(() => ({
 }));
 
 let client: RpcClient | undefined;
+/** The page is drawn while its first connection opens. Calls made meanwhile wait for this. */
+let firstConnection: Promise<void> | undefined;
 
 /** Opens the connection and keeps it open as long as the page lives. */
 export function keepEngineConnected(openWire: () => Promise<Wire>): void {
@@ -58,6 +62,10 @@ export function keepEngineConnected(openWire: () => Promise<Wire>): void {
       engineConnectionStore.setState({ status: 'open', sinceMs: Date.now() });
     }, lose);
   };
+  firstConnection = new Promise((resolve) => {
+    engineConnectionStore.subscribe(({ status }) => status === 'open' && resolve());
+    setTimeout(resolve, FIRST_CONNECTION_MS);
+  });
   connect();
 }
 
@@ -87,12 +95,13 @@ function watchHeartbeat(wire: Wire, opened: RpcClient): () => void {
 }
 
 /** One call to the engine. Rejects with an {@link AppError}; `unreachable` while there is no connection. */
-export function call<K extends RpcCallName>(
+export async function call<K extends RpcCallName>(
   name: K,
   input: RpcRequestOf<K>,
   options?: RpcCallOptions,
 ): Promise<RpcOutputOf<K>> {
-  if (!client) return Promise.reject(notConnectedError('none'));
+  if (!client) await firstConnection;
+  if (!client) throw notConnectedError('none');
   return client.call(name, input, options);
 }
 

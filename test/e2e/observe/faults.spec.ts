@@ -86,3 +86,19 @@ test('a page that loses its engine says so, keeps its figures, and finds it agai
   await expect(banner).toBeHidden();
   await expect(figure).toBeVisible();
 });
+
+for (const isRefusedOnce of [false, true])
+  test(`a page that is drawn before its connection is ${isRefusedOnce ? 'tried again' : 'open'} gets its answers and shows no error`, async ({
+    open,
+  }) => {
+    const page = await open('#/about');
+    let openings = 0;
+    await page.routeWebSocket(/\/socket$/, async (wire) => {
+      await page.getByRole('heading', { name: 'About Marsad', level: 1 }).waitFor();
+      if (isRefusedOnce && ++openings === 1) await wire.close();
+      else wire.connectToServer();
+    });
+    await page.reload();
+    await expect(page.locator('#screen')).toContainText(process.platform);
+    await expect(page.locator('output').last()).toBeEmpty();
+  });
