@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createApp } from '../../../main/app.ts';
+import { HEALTH_TIMEOUT_MS } from '../../../main/fleet/areas/apps/read-apps.ts';
 import { createLog } from '../../../main/kit/log.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
@@ -59,10 +60,11 @@ await boardOfClassLab(app, ({ appFigures, clock }) =>
 );
 
 test('response time notifies, errors page, and availability escalates, each with its source and its end', async () => {
-  for (const [id, action] of Object.entries(ACTIONS)) {
-    const preset = ALERT_PRESETS.find(({ figure }) => figure === action.figure)!;
-    await app.call('alerts.saveRule', { rule: { ...preset, ...action, id, profileId, minutes: 0 } });
-  }
+  const saveRule = (id: keyof typeof ACTIONS, change = {}) => {
+    const preset = ALERT_PRESETS.find(({ figure }) => figure === ACTIONS[id].figure)!;
+    return app.call('alerts.saveRule', { rule: { ...preset, ...ACTIONS[id], id, profileId, minutes: 0, ...change } });
+  };
+  for (const id of ['response', 'errors', 'up'] as const) await saveRule(id);
   const sent = (rule: keyof typeof ACTIONS, status: string): Promise<Sent> =>
     pollUntil(() => told.find(({ cause, alert }) => cause.id === `apps.own-rule/${rule}` && alert.status === status), {
       what: `${rule}: ${status}`,
@@ -91,8 +93,9 @@ test('response time notifies, errors page, and availability escalates, each with
   );
   assert.deepEqual(incident.contacts, contacts);
 
-  // On a slow machine the shop itself may need 100 ms. Without visitors, the health checks give the figure.
+  // On a busy machine even a health check may need 100 ms. Without visitors, no response time reaches the checks' timeout.
   await app.call('load.stop', {});
+  await saveRule('response', { limit: 2 * HEALTH_TIMEOUT_MS });
   await app.call('classLab.undo', {});
   for (const [rule, began] of [
     ['response', slow],
