@@ -1,6 +1,7 @@
 // On the full lab, under its load and with Redis 8.8, the README's story and the most used runbooks end green and say little. The Overview
 // is quiet a minute later.
 
+import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Lifetime } from '../../../shared/lifetime.ts';
@@ -86,7 +87,14 @@ export async function prove(): Promise<ProofResult> {
 
     await app.call('continuous.start', { onProfile: profileId });
     await app.call('continuous.set', { profileId, enabled: true });
-    await waitFor(async () => (await marsad('backups', 'continuous', 'status')).code === 0, { intervalMs: 2000 });
+    await waitFor(
+      async () => {
+        const { code, stdout, stderr } = await marsad('backups', 'continuous', 'status');
+        assert.equal(code, 0, `${stderr}${stdout}`);
+        return true;
+      },
+      { what: 'continuous backup', intervalMs: 2000 },
+    );
     await delay(20_000); // the ledger learns the usual traffic
     await marsad('lab', 'accident');
     await delay(10_000);
