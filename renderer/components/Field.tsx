@@ -135,6 +135,7 @@ export function SelectField({
       onChange={(key) => key !== null && onChange(String(key))}
       isInvalid={error !== undefined}
       placeholder={placeholder}
+      allowsEmptyCollection // or a click is lost while the choices are on their way
     >
       <Label className={isLabelHidden ? 'hidden' : FORM_FIELD_CLASSES.label}>{label}</Label>
       <AriaButton className={`${FORM_FIELD_CLASSES.control} row gap-8 text-start cursor-pointer`}>

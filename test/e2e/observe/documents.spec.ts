@@ -68,10 +68,21 @@ test('a rebuild leads back to Indexes, and a user is created from lists @full', 
   await page.getByRole('link', { name: 'Back to MongoDB' }).click();
   await expect(page).toHaveURL(/#\/mongo\?tab=indexes$/);
 
+  // The list of databases is opened before it has arrived.
+  const opened = Promise.withResolvers<void>();
+  await page.routeWebSocket(/\/socket$/, (wire) => {
+    const engine = wire.connectToServer();
+    wire.onMessage(async (frame) => {
+      if (frame.includes('"mongo.collections"')) await opened.promise;
+      engine.send(frame);
+    });
+  });
   await page.goto(new URL('#/mongo?tab=users', page.url()).href);
+  await page.reload();
   await button(page, 'Create a user…').click();
   await field(page, 'User name').fill('story_reader');
   await page.getByRole('dialog').getByRole('button', { name: 'Database' }).click();
+  opened.resolve();
   await page.getByRole('option', { name: 'story' }).click();
   await button(page, 'Create').click();
   await expect(page.getByRole('row', { name: /story_reader/ })).toBeVisible();
