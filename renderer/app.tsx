@@ -1,22 +1,21 @@
 // The frame of the page, and in it the screen that the address names. A screen is loaded when somebody first opens it.
 
-import { lazy, Suspense, type ComponentType } from 'react';
 import { I18nProvider } from 'react-aria-components';
 import { ScreenBody } from './components/Screen.tsx';
 import { Skeleton } from './components/States.tsx';
 import { FleetScreen } from './features/fleet/FleetScreen.tsx';
 import { AppShell } from './features/shell/AppShell.tsx';
+import { lazyComponent } from './lazy-component.tsx';
 import { useRoute } from './route.ts';
 import { SCREEN_DEFINITIONS } from './screens.ts';
 import { useUi } from './stores/ui-store.ts';
 
 const SCREENS = new Map(
-  SCREEN_DEFINITIONS.map(({ id, load, loadOne }) => [id, { All: lazyOf(load), One: loadOne && lazyOf(loadOne) }]),
+  SCREEN_DEFINITIONS.map(({ id, load, loadOne }) => [
+    id,
+    { All: lazyComponent(load, <Waiting />), One: loadOne && lazyComponent(loadOne, <Waiting />) },
+  ]),
 );
-
-function lazyOf<Props>(load: () => Promise<ComponentType<Props>>) {
-  return lazy(() => load().then((component) => ({ default: component })));
-}
 
 /** What the component library reads its direction, its own words and its digits from. */
 const LOCALES = { en: 'en', ar: 'ar-u-nu-latn' } as const;
@@ -27,16 +26,14 @@ export function App() {
   return (
     <I18nProvider locale={LOCALES[language]}>
       <AppShell>
-        <Suspense fallback={<Waiting />}>
-          <ScreenOf {...route} />
-        </Suspense>
+        <ScreenOf {...route} />
       </AppShell>
     </I18nProvider>
   );
 }
 
 function ScreenOf({ screen, id, parameters, visit }: ReturnType<typeof useRoute>) {
-  // Nearly every start opens it, and React shows a lazy screen no sooner than 300 ms after its placeholder.
+  // Nearly every start opens it, so its code comes with the page.
   if (screen === 'fleet') return <FleetScreen />;
   const { All, One } = SCREENS.get(screen)!;
   return id !== undefined && One ? <One key={id} id={id} parameters={parameters} visit={visit} /> : <All />;

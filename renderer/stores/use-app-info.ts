@@ -1,14 +1,16 @@
-// What the engine says of itself: version, folders, where secrets are kept. Asked once by each component that shows it.
+// What the engine says of itself: version, folders, where secrets are kept. Each component that shows it asks whenever a connection opens.
 
 import { useEffect, useState } from 'react';
+import { useStore } from 'zustand';
 import type { AppInfo } from '../../shared/contract/app.ts';
 import { showErrorToast } from '../components/toasts.ts';
-import { call } from '../rpc/connection.ts';
+import { call, engineConnectionStore } from '../rpc/connection.ts';
 
 export function useAppInfo(): AppInfo | undefined {
   const [info, setInfo] = useState<AppInfo>();
+  const isOpen = useStore(engineConnectionStore, ({ status }) => status === 'open');
   useEffect(() => {
-    call('app.info', {}).then(setInfo, showErrorToast);
-  }, []);
+    if (isOpen) call('app.info', {}).then(setInfo, showErrorToast);
+  }, [isOpen]);
   return info;
 }

@@ -6,7 +6,7 @@ import { href, useRoute } from '../../route.ts';
 import { useFleet } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
 import { NoServersState } from '../../views/MultiServerListPanel.tsx';
-import { lazyComponent } from '../data/on-demand.tsx';
+import { lazyComponent } from '../../lazy-component.tsx';
 import en from './en.json';
 import { MongoUsersTab } from './MongoUsersTab.tsx';
 import { IndexesTab } from './IndexesTab.tsx';

@@ -1,6 +1,6 @@
 // The chip that says which servers these are, in the colour of the profile; opens the list of connections.
 
-import { lazy, Suspense, useState } from 'react';
+import { useState } from 'react';
 import { Button, Header, Menu, MenuItem, MenuSection, MenuTrigger, Popover, Separator } from 'react-aria-components';
 import { Activity, Check, ChevronDown, Eye, FileUp, Pencil, Plus } from 'lucide-react';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
@@ -8,6 +8,7 @@ import { fleetHealth } from '../../../shared/model/fleet.ts';
 import { Code } from '../../components/Code.tsx';
 import { HealthIcon } from '../../components/Health.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
+import { lazyComponent } from '../../lazy-component.tsx';
 import { useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
 import { goTo, parseRoute } from '../../route.ts';
@@ -20,9 +21,9 @@ import en from './en.json';
 import shellEn from '../shell/en.json';
 import { CLASS_LAB_PROFILE } from '../../../shared/model/places/class-lab-profile.ts';
 
-const ShareConnectionsDialog = lazy(async () => ({
-  default: (await import('../connections/ShareConnectionsDialog.tsx')).ShareConnectionsDialog,
-}));
+const ShareConnectionsDialog = lazyComponent(
+  async () => (await import('../connections/ShareConnectionsDialog.tsx')).ShareConnectionsDialog,
+);
 
 const ITEM = 'row gap-10 px-10 py-7 rounded-small cursor-pointer outline-none data-focused:bg-hover';
 
@@ -43,7 +44,7 @@ export function ProfileMenu() {
   return (
     <>
       <ConnectionsMenu onShare={() => setSharing(true)} />
-      <Suspense>{isSharing && <ShareConnectionsDialog onClose={() => setSharing(false)} />}</Suspense>
+      {isSharing && <ShareConnectionsDialog onClose={() => setSharing(false)} />}
     </>
   );
 }

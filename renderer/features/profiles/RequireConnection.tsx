@@ -1,13 +1,14 @@
 // Between the shell and the screens: says how to get a profile and asks for missing passwords. Once there is a session the screens
 // are shown, whatever the servers do: what cannot be read is a problem on the board. Screens that need no server never wait for one.
 
-import { lazy, type ReactNode, Suspense, useEffect, useState } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Secrets } from '../../../shared/model/profile.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { EmptyState, ErrorNote, ErrorState, Notice, Skeleton } from '../../components/States.tsx';
 import { Panel, ScreenBody } from '../../components/Screen.tsx';
+import { lazyComponent } from '../../lazy-component.tsx';
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { href, type Route, useRoute } from '../../route.ts';
@@ -20,16 +21,8 @@ import en from './en.json';
 
 const TRY_AGAIN_MS = 1_000;
 
-const StartScreen = lazy(async () => ({ default: await screenDefinition('start').load() }));
-
 /** The first screen ever seen: what would put something here. */
-function FirstStart() {
-  return (
-    <Suspense fallback={<Waiting />}>
-      <StartScreen />
-    </Suspense>
-  );
-}
+const FirstStart = lazyComponent(() => screenDefinition('start').load(), <Waiting />);
 
 export function RequireConnection({ children }: { readonly children: ReactNode }) {
   const t = useWords(en);

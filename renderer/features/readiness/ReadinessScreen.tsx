@@ -1,14 +1,15 @@
 // Readiness for production, one tab for each question. The address knows the tab, so that it can be linked to. A tab is loaded when it is
 // opened, and brings its own `ScreenHeader`.
 
-import { lazy, Suspense, type ComponentType } from 'react';
+import type { ComponentType } from 'react';
 import { ScreenBody } from '../../components/Screen.tsx';
 import { Skeleton } from '../../components/States.tsx';
+import { lazyComponent } from '../../lazy-component.tsx';
 import { useRoute } from '../../route.ts';
 import { READINESS_TABS } from './tabs.ts';
 import { ReadinessTabs } from './ReadinessTabs.tsx';
 
-const part = (load: () => Promise<ComponentType>) => lazy(async () => ({ default: await load() }));
+const part = (load: () => Promise<ComponentType>) => lazyComponent(load, <Skeleton lines={3} height={22} />);
 
 const PARTS: Readonly<Partial<Record<(typeof READINESS_TABS)[number], ComponentType>>> = {
   scorecard: part(() => import('./scorecard/ScorecardTab.tsx').then((file) => file.ScorecardTab)),
@@ -25,9 +26,7 @@ export function ReadinessScreen() {
   return (
     <ScreenBody>
       <ReadinessTabs here={here} />
-      <Suspense key={here} fallback={<Skeleton lines={3} height={22} />}>
-        {Shown && <Shown />}
-      </Suspense>
+      {Shown && <Shown />}
     </ScreenBody>
   );
 }

@@ -26,7 +26,7 @@ import { useStream } from '../../stores/use-stream.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewMetricTile, ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
-import { lazyComponent } from '../data/on-demand.tsx';
+import { lazyComponent } from '../../lazy-component.tsx';
 import { RedisDatabasePicker, useSelectedRedisDatabase } from './RedisDatabasePicker.tsx';
 import en from './en.json';
 import { KeyFamilies } from './KeyFamilies.tsx';

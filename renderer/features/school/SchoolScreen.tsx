@@ -1,9 +1,10 @@
 // The school, one tab for each of its rooms. The address knows the tab, so that it can be linked to. A room is loaded when it is opened,
 // and brings its own `ScreenHeader`.
 
-import { lazy, Suspense, type ComponentType } from 'react';
+import type { ComponentType } from 'react';
 import { NavigationTabs, ScreenBody } from '../../components/Screen.tsx';
 import { Skeleton } from '../../components/States.tsx';
+import { lazyComponent } from '../../lazy-component.tsx';
 import { href, useRoute } from '../../route.ts';
 import { useWords } from '../../words/words.ts';
 import { TraineeClassNotice } from './class/TraineeClassNotice.tsx';
@@ -11,7 +12,7 @@ import en from './en.json';
 
 const TABS = ['course', 'lab', 'shop', 'exam', 'class'] as const;
 
-const room = (load: () => Promise<ComponentType>) => lazy(async () => ({ default: await load() }));
+const room = (load: () => Promise<ComponentType>) => lazyComponent(load, <Skeleton lines={3} height={22} />);
 
 const ROOMS: Readonly<Record<(typeof TABS)[number], ComponentType>> = {
   course: room(() => import('./course/CourseTab.tsx').then((file) => file.CourseTab)),
@@ -37,9 +38,7 @@ export function SchoolScreen() {
         }))}
       />
       {here !== 'class' && <TraineeClassNotice />}
-      <Suspense key={here} fallback={<Skeleton lines={3} height={22} />}>
-        <Shown />
-      </Suspense>
+      <Shown />
     </ScreenBody>
   );
 }

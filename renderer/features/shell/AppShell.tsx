@@ -1,6 +1,6 @@
 // The frame around every screen: top bar, banners, navigation, and the screen once there is a connected profile to show.
 
-import { useEffect, useLayoutEffect, lazy, Suspense, type ReactNode } from 'react';
+import { useEffect, useLayoutEffect, type ReactNode } from 'react';
 import { useStore } from 'zustand';
 import { Toasts } from '../../components/Toasts.tsx';
 import { useWords, getUiTranslator } from '../../words/words.ts';
@@ -20,6 +20,7 @@ import { useKeyboardShortcuts } from './use-keys.ts';
 import { useApplyThemeAndLanguage } from './use-settings.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import { noteOrigin } from '../run/outcome/origin.ts';
+import { lazyComponent } from '../../lazy-component.tsx';
 import en from './en.json';
 import { ErrorBoundary } from '../../components/States.tsx';
 
@@ -109,23 +110,16 @@ function useDesktopMenu(): void {
 
 // Keeps the help and the editor out of the first load: their code comes when they are opened.
 
-const HelpPanel = lazy(() => import('../help/HelpPanel.tsx').then((file) => ({ default: file.HelpPanel })));
+const HelpPanel = lazyComponent(async () => (await import('../help/HelpPanel.tsx')).HelpPanel);
 
 function HelpHost() {
   const help = useUi((state) => state.help);
-  return <Suspense fallback={null}>{help && <HelpPanel taskId={help.task} />}</Suspense>;
+  return help && <HelpPanel taskId={help.task} />;
 }
 
-const ProfileEditor = lazy(() =>
-  import('../profiles/ProfileEditor.tsx').then((file) => ({ default: file.ProfileEditor })),
-);
+const ProfileEditor = lazyComponent(async () => (await import('../profiles/ProfileEditor.tsx')).ProfileEditor);
 
 function ProfileEditorHost() {
   const editing = useStore(profileEditorStore, (state) => state.editing);
-  if (!editing) return null;
-  return (
-    <Suspense fallback={null}>
-      <ProfileEditor {...editing} />
-    </Suspense>
-  );
+  return editing && <ProfileEditor {...editing} />;
 }

@@ -1,9 +1,10 @@
 // What lies between the servers and a visitor, one tool for each part. The address names the tool, so that it can be linked to. A tool is
 // loaded when it is opened, and brings its own `ScreenHeader`.
 
-import { lazy, Suspense, type ComponentType } from 'react';
+import type { ComponentType } from 'react';
 import { ScreenBody } from '../../components/Screen.tsx';
 import { Skeleton } from '../../components/States.tsx';
+import { lazyComponent } from '../../lazy-component.tsx';
 import { goTo, useRoute } from '../../route.ts';
 import { ReadinessTabs } from '../readiness/ReadinessTabs.tsx';
 import { SegmentedControl } from '../../components/Field.tsx';
@@ -12,7 +13,7 @@ import en from './en.json';
 
 const TOOLS = ['cdn', 'images', 'vitals'] as const;
 
-const room = (load: () => Promise<ComponentType>) => lazy(async () => ({ default: await load() }));
+const room = (load: () => Promise<ComponentType>) => lazyComponent(load, <Skeleton lines={3} height={22} />);
 
 const ROOMS = {
   cdn: room(() => import('./cdn/CdnTab.tsx').then((file) => file.CdnTab)),
@@ -36,9 +37,7 @@ export function EdgeScreen() {
           choices={TOOLS.map((value) => ({ value, label: t(`tab.${value}`) }))}
         />
       </div>
-      <Suspense key={here} fallback={<Skeleton lines={3} height={22} />}>
-        <Shown />
-      </Suspense>
+      <Shown />
     </ScreenBody>
   );
 }

@@ -102,3 +102,31 @@ for (const isRefusedOnce of [false, true])
     await expect(page.locator('#screen')).toContainText(process.platform);
     await expect(page.locator('output').last()).toBeEmpty();
   });
+
+test('a page whose first connection takes longer than its calls wait gets its answers too', async ({ open }) => {
+  const page = await open('#/about');
+  let isRefused = true;
+  await page.routeWebSocket(/\/socket$/, (wire) => void (isRefused ? wire.close() : wire.connectToServer()));
+  await page.clock.install();
+  await page.reload();
+  await expect(page.getByText('The connection to the engine was lost.')).toBeVisible();
+  await page.clock.fastForward('01:00');
+  isRefused = false;
+  await expect(page.locator('#screen')).toContainText(process.platform);
+  await expect(page.locator('output').last()).toBeEmpty();
+});
+
+test('a dialog whose code is loaded on demand opens on a page that is redrawn without a pause', async ({ open }) => {
+  const page = await open('#/backups');
+  // On a slow machine, the page's clock ticks again before a large component is drawn.
+  await page.addInitScript(() => {
+    const { setInterval: real } = window;
+    Object.assign(window, { setInterval: (tick, ms) => real(tick, ms === 1000 ? 1 : ms) });
+  });
+  await page.reload();
+  await page.getByRole('button', { name: /^Connection:/ }).click();
+  const session = await page.context().newCDPSession(page);
+  await session.send('Emulation.setCPUThrottlingRate', { rate: 4 });
+  await page.getByRole('menuitem', { name: 'New connection…' }).click();
+  await expect(page.getByRole('dialog').getByLabel('Address', { exact: true })).toBeVisible();
+});
