@@ -18,6 +18,7 @@ jobs:
       matrix:
         command:
           - .ci/run
+          - npm run test:full -- --job scenarios
           - npm run test:full -- --job systems
           - npm run test:full -- --job proofs
           - npm run test:full -- --job stories

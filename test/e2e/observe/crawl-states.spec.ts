@@ -14,9 +14,9 @@ const PASSWORD = 'only-to-read';
 type Servers = Awaited<ReturnType<typeof serversIn>>;
 
 const STATES: Readonly<Record<string, (servers: Servers) => Partial<Profile> | Promise<Partial<Profile>>>> = {
-  'only Redis': () => ({ mongo: undefined }),
-  'only MongoDB': () => ({ redis: undefined }),
-  'no store': () => ({ stores: [] }),
+  'only Redis @full': () => ({ mongo: undefined }),
+  'only MongoDB @full': () => ({ redis: undefined }),
+  'no store @full': () => ({ stores: [] }),
   async 'servers down'(servers) {
     const node = await servers.redisNode();
     await node.kill();

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { QUICK_ELECTION_MS, setElectionTimeout, STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
+import { STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertEveryStepDone, startBench } from '../../fixtures/bench/start-bench.ts';
@@ -66,7 +66,6 @@ test('a step-down elects the chosen successor, pauses writes briefly, loses no a
 });
 
 test('a step-down without a chosen successor lets the replica set elect one', async () => {
-  await setElectionTimeout(set, QUICK_ELECTION_MS);
   await waitFor(async () => !(await bench.plan('mongo.failover')).blocked, 'the secondaries to catch up');
   const before = await roles();
   assertEveryStepDone(await bench.run('mongo.failover'));

@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -56,7 +57,7 @@ test('Redis: interrupted, what the nodes say is shown, and the run goes on to it
 });
 
 test('MongoDB: interrupted, what the members say is shown, and the run goes on to its end', async () => {
-  const set = await servers.mongoSet();
+  const set = await servers.mongoSet(STEADY_SET);
   const target = { mongo: { seeds: set.seeds, replicaSet: set.name } };
   const bench = await startBench({
     ...target,

@@ -11,7 +11,7 @@ import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { readCollectionsByName } from '../../../main/servers/mongo/collections/list-collections.ts';
 import { backupCutOverRunbook } from '../../../main/runbooks/backup/cut-over/cut-over.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
-import { QUICK_ELECTION_MS, setElectionTimeout, STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
+import { STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -340,7 +340,6 @@ test('an election in the middle is waited for, and all names change', async () =
   const many = client.db('many');
   for (const name of MANY) await many.collection(name).updateMany({}, { $set: { state: 'now' } });
   const id = await restoreBeside('many');
-  await setElectionTimeout(mongo, QUICK_ELECTION_MS);
   const runId = await bench.start('backup.cut-over', { restored: id });
   await waitFor(async () => (await keptIn('many')) > 0, { intervalMs: 1 });
   await client.db('admin').command({ replSetStepDown: 5, force: true });

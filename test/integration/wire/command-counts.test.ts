@@ -10,6 +10,7 @@ import { systemClock } from '../../../main/kit/system-clock.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { assertDone, startBench, type Bench, type Parameters } from '../../fixtures/bench/start-bench.ts';
 import { logCommands, type SentCommand } from '../../fixtures/network/command-log.ts';
+import { STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { STEADY_CLUSTER, testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
@@ -122,7 +123,7 @@ async function deploymentOf(system: 'redis' | 'mongo', handles: readonly { port:
 }
 
 async function mongoShop(members = [{}]) {
-  const set = await servers.mongoSet({ members });
+  const set = await servers.mongoSet({ ...STEADY_SET, members });
   const client = await set.connect();
   lifetime.add(() => client.close());
   const orders = client.db('shop').collection<{ _id: number; total: number }>('orders');
