@@ -36,7 +36,7 @@ export function testFilesOf(suite: Suite): string[] {
 const JOB_PATTERNS = {
   // The longest lists of cases about backups. Shorter files and the proofs of `recovery` take the same paths.
   scenarios:
-    /\/(?:stores\/ownership|offers-(?:redis|mongo)|revert-(?:redis-merge|flush|drop)|replay-scenes|slow-link|before-the-day)\.full\./,
+    /\/(?:stores\/(?:ownership|damaged-newest|missed-copies|excluded-collections)|offers-(?:redis|mongo)|revert-(?:redis-merge|flush|drop)|replay-scenes|slow-link|before-the-day)\.full\./,
   recovery: /^main\/backup\/|^test\/integration\/(?:backup|restore|revert|continuous)\/|\/proofs-recovery-/,
   core: /\/(?:cli|cli-runs|redis-slots|stray-keys|behaviours|readme|first-hour|alerts|harm-check|lease|runbook-files|loading|install|redis-ask|key-guards|proofs-core|masked-refresh|unmasked|slot-failovers|failover-killed|there-and-back|key-files|inventory|permissions|serve-metrics)\.full\.|^test\/integration\/(?:undo\/|team\/history\.)/,
   proofs: /\/proofs-/,
