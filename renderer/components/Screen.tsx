@@ -15,15 +15,18 @@ import {
   useLayoutEffect,
 } from 'react';
 import { ChevronRight } from 'lucide-react';
+import { useRoute } from '../route.ts';
 import { ErrorBoundary } from './States.tsx';
 
 /** A component may fail before it has drawn its panel, so each part of a layout has a boundary too. */
-function contained(children: ReactNode): ReactNode {
-  return Children.map(children, (child) => child && <ErrorBoundary>{child}</ErrorBoundary>);
+function contained(children: ReactNode, visit?: number): ReactNode {
+  return Children.map(children, (child) => child && <ErrorBoundary resetKey={visit}>{child}</ErrorBoundary>);
 }
 
 export function ScreenBody({ children }: { readonly children: ReactNode }) {
-  return <div className="stack flex-[1_0_auto] gap-14 p-20">{contained(children)}</div>;
+  // The tabs of a screen take turns in one boundary, and the fault of one must not hide the next.
+  const { visit } = useRoute();
+  return <div className="stack flex-[1_0_auto] gap-14 p-20">{contained(children, visit)}</div>;
 }
 
 export interface ScreenHeaderProps {

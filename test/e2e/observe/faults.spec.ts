@@ -1,4 +1,5 @@
 import { expect, test } from '../demo.ts';
+import { withOwnConsole } from '../own-console.ts';
 import { violations } from '../page-checks.ts';
 
 /** Screens that need no server, and their titles. */
@@ -130,3 +131,20 @@ test('a dialog whose code is loaded on demand opens on a page that is redrawn wi
   await page.getByRole('menuitem', { name: 'New connection…' }).click();
   await expect(page.getByRole('dialog').getByLabel('Address', { exact: true })).toBeVisible();
 });
+
+test('a tab whose code cannot be loaded offers a reload, and the other tabs of its screen open', ({ demo }) =>
+  withOwnConsole(demo, {}, async ({ page, open }) => {
+    await page.route(/\/assets\/(?:ExamTab|SecurityTab|DataTab|KeyBrowser)-/, (route) => route.abort());
+    const reload = page.getByRole('button', { name: 'Reload the window' });
+    for (const [screen, broken, other] of [
+      ['school', 'exam', 'course'],
+      ['readiness', 'security', 'roadmap'],
+      ['mongo', 'data', 'users'],
+      ['redis', 'keys', 'settings'],
+    ]) {
+      await open(`#/${screen}?tab=${broken}`);
+      await expect(reload, broken).toBeVisible();
+      await open(`#/${screen}?tab=${other}`);
+      await expect(reload, other).toBeHidden();
+    }
+  }));
